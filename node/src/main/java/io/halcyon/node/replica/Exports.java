@@ -11,6 +11,7 @@ import io.halcyon.proto.internal.v1.ShardExportRequest;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
 import io.halcyon.raftstorage.engine.ExportPage;
 import io.halcyon.raftstorage.engine.ExportRange;
+import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -123,13 +124,18 @@ final class Exports {
 
   /// Returns keys with intents that may commit at or below a timestamp, some of them if many.
   static List<ByteString> blocking(Replica replica, byte[] start, byte[] end, long readAt) {
-    if (!replica.mayHoldIntents()) {
+    Span range = new Span(new Key(start), new Key(end));
+    IntentIndex index = replica.intentIndex();
+    // The index spares a walk over the tombstones of resolved intents.
+    Span span = index == null ? range : index.narrow(range, readAt, null);
+    if (span == null || !replica.mayHoldIntents()) {
       return List.of();
     }
     return replica
         .shardState()
-        .intents(new Span(new Key(start), new Key(end)), false)
+        .intents(span, false)
         .filter(intent -> intent.preparedAt() <= readAt)
+        .filter(intent -> index == null || !index.isPushedAbove(intent.txn().id(), readAt))
         .limit(BLOCKING_MAX)
         .map(Intent::key)
         .map(key -> ByteString.copyFrom(key.bytes()))

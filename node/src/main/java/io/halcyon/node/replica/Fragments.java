@@ -16,7 +16,11 @@ import io.halcyon.raftstorage.engine.WalkEnd;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.txn.participant.IntentIndex;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +90,8 @@ final class Fragments {
     }
     requireCovered(readAt);
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
-    if (!blocking.isEmpty()) {
+    byte[] pageEnd = blocking.isEmpty() ? end : blocking.getFirst().toByteArray();
+    if (!blocking.isEmpty() && !followsResolution(start, pageEnd)) {
       reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
       return;
     }
@@ -96,8 +101,7 @@ final class Fragments {
             request.getFirstsCount() == 0
                 ? null
                 : Rings.tokens(request.getFirstsList(), request.getLastsList()));
-    Evaluated evaluated =
-        evaluate(request.getFragment().toByteArray(), start, end, readAt, wanted, deadlineNanos);
+    Evaluated evaluated = evaluate(request, pageEnd, wanted, deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -118,6 +122,15 @@ final class Fragments {
             });
   }
 
+  /// Returns whether the rows before the first intent are evaluated, because it is one of many that
+  /// are being resolved in key order. The scan then keeps up with the resolution.
+  private boolean followsResolution(byte[] start, byte[] firstIntent) {
+    IntentIndex index = replica.intentIndex();
+    return index != null
+        && !Arrays.equals(start, firstIntent)
+        && index.isResolving(Span.point(new Key(firstIntent)));
+  }
+
   /// Rule C1. The leader that has served the transaction's read, and each after it, has a bound
   /// that covers it; one that was deposed before may lack rows.
   private void requireCovered(long readAt) {
@@ -135,7 +148,10 @@ final class Fragments {
   private record Evaluated(byte[] answer, long shown) {}
 
   private Evaluated evaluate(
-      byte[] fragment, byte[] start, byte[] end, long readAt, Wanted wanted, long deadlineNanos) {
+      ShardFragmentRequest request, byte[] end, Wanted wanted, long deadlineNanos) {
+    byte[] fragment = request.getFragment().toByteArray();
+    byte[] start = request.getStart().toByteArray();
+    long readAt = request.getReadTimestamp();
     try {
       FragmentRun run = FragmentRun.of(fragment, () -> requireBefore(deadlineNanos));
       long begun = serving.nowNanos();
@@ -148,6 +164,8 @@ final class Fragments {
       byte[] resume = walked.resumeKey();
       if (resume != null) {
         response.setResume(ByteString.copyFrom(resume));
+      } else if (!Arrays.equals(end, request.getEnd().toByteArray())) {
+        response.setResume(ByteString.copyFrom(end));
       }
       return new Evaluated(bytes(response), walked.shown());
     } catch (SqlError e) {

@@ -2,26 +2,11 @@ package io.halcyon.node.replica;
 
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import java.util.List;
 
 /// Who has asked something of a participant, and wants to be answered.
 sealed interface HostedCall {
   /// Returns the liveness session in which it arrived (rule C3).
   long session();
-
-  /// Returns whether it may walk over a whole range; all else comes in pieces or pages.
-  default boolean mayTakeLong() {
-    if (!(this instanceof Remote remote)) {
-      return false;
-    }
-    List<Request.Check> checks =
-        switch (remote.request()) {
-          case Request.Refresh refresh -> refresh.checks();
-          case Request.CommitOnePhase commit -> commit.checks();
-          default -> List.of();
-        };
-    return !checks.isEmpty() && checks.stream().anyMatch(check -> !check.span().isPoint());
-  }
 
   /// A coordinator's request.
   ///

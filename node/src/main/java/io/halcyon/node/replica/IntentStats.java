@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.txn.participant.IntentHolder;
 import java.time.Duration;
 import java.util.List;
 

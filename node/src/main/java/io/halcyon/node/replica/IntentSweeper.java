@@ -2,6 +2,8 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.participant.IntentHolder;
+import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -9,10 +11,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,23 +52,22 @@ public final class IntentSweeper {
 
   private static List<IntentHolder> silent(Replica replica, long nowNanos) {
     return Lists.filter(
-        replica.intentHolders(), holder -> holder.silence(nowNanos).compareTo(SILENCE) >= 0);
+        replica.intentHolders(),
+        holder -> nowNanos / 1_000_000 - holder.heardMillis() >= SILENCE.toMillis());
   }
 
   /// Resolves the intents of silent coordinators whose transactions have ended. What fails is left
   /// to the next call.
   public static void sweep(Replica replica, Leaders leaders, long nowNanos) {
     try {
-      Map<TxnRef, Batch> ended = new HashMap<>();
+
       for (IntentHolder holder : silent(replica, nowNanos)) {
         TxnOutcome outcome = outcome(leaders, holder.txn());
         if (outcome != null) {
-          ended.put(holder.txn(), new Batch(leaders, holder.txn(), outcome));
+          resolve(replica, leaders, holder, outcome);
         }
       }
-      if (!ended.isEmpty()) {
-        resolve(replica, ended);
-      }
+
     } catch (HalcyonException e) {
       postponed(e);
     }
@@ -92,54 +90,30 @@ public final class IntentSweeper {
     log.atDebug().addKeyValue("failure", e.failure().message()).log("sweep of intents postponed");
   }
 
-  private static void resolve(Replica replica, Map<TxnRef, Batch> ended) {
-    replica
-        .shardState()
-        .allIntents()
-        .forEach(intent -> {
-          Batch batch = ended.get(intent.txn());
-          if (batch != null) {
-            batch.add(intent.key());
-          }
-        });
-    ended.values().forEach(Batch::flush);
-    log.atInfo()
-        .addKeyValue("shard", replica.shard())
-        .addKeyValue("transactions", ended.size())
-        .addKeyValue("intents", ended.values().stream().mapToLong(batch -> batch.resolved).sum())
-        .log("abandoned intents resolved");
-  }
-
-  /// Keys of one transaction that are resolved together.
-  private static final class Batch {
-    private final Leaders leaders;
-    private final TxnRef txn;
-    private final TxnOutcome outcome;
-    private final List<Key> keys = new ArrayList<>();
-    private int bytes;
-    private long resolved;
-
-    Batch(Leaders leaders, TxnRef txn, TxnOutcome outcome) {
-      this.leaders = leaders;
-      this.txn = txn;
-      this.outcome = outcome;
-    }
-
-    void add(Key key) {
-      keys.add(key);
-      bytes += key.bytes().length;
-      if (keys.size() >= BATCH_KEYS || bytes >= BATCH_BYTES) {
-        flush();
-      }
-    }
-
-    void flush() {
-      if (!keys.isEmpty()) {
-        var _ = leaders.ask(keys.getFirst(), new Request.Resolve(txn, keys, outcome, true));
-        resolved += keys.size();
-        keys.clear();
+  /// One request suffices for a bulk transaction: the participant resolves the rest in pages.
+  private static void resolve(
+      Replica replica, Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
+    IntentIndex index = replica.intentIndex();
+    List<Key> keys = index == null ? List.of() : index.keysToResolve(holder.txn().id());
+    int from = 0;
+    int bytes = 0;
+    for (int to = 1; to <= keys.size(); to++) {
+      bytes += keys.get(to - 1).bytes().length;
+      if (to == keys.size() || to - from == BATCH_KEYS || bytes >= BATCH_BYTES) {
+        var _ =
+            leaders.ask(
+                keys.get(from),
+                new Request.Resolve(holder.txn(), keys.subList(from, to), outcome, true));
+        from = to;
         bytes = 0;
       }
+    }
+    if (!keys.isEmpty()) {
+      log.atInfo()
+          .addKeyValue("shard", replica.shard())
+          .addKeyValue("txn", holder.txn().id())
+          .addKeyValue("intents", holder.intents())
+          .log("resolving abandoned intents");
     }
   }
 }

@@ -3,6 +3,8 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.raftstorage.engine.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
@@ -10,6 +12,7 @@ import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
+import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.Now;
 import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.ParticipantConfig;
@@ -20,8 +23,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the participant of a shard's leader, as `io.halcyon.txn.participant` asks it of a shell,
@@ -34,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class ParticipantHost {
   private static final int CACHE_SLOTS = 1 << 16;
   private static final int CACHE_RANGES = 256;
+  private static final int LARGE_CHANGES = 512;
   private static final long FORGET_PATIENCE_NANOS = 200_000_000L;
   private static final long RESOLVE_PATIENCE_NANOS = 5_000_000L;
   private static final long IDLE_NANOS = 10_000_000_000L;
@@ -53,10 +61,15 @@ final class ParticipantHost {
   private final HostedAnswers answers;
   private final Ownership ownership;
   private final Map<Long, HostedCall> calls = new HashMap<>();
-  private final Map<Long, List<Change>> inFlight = new HashMap<>();
+  private final StoredShardState state;
+  private final Set<Long> inFlight = new HashSet<>();
+  // Filled by the read pool.
+  private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
   private final Deque<Effect.Propose> ready = new ArrayDeque<>();
   // What nobody waits for: it goes along with other proposals, or when it has waited for long.
   private final Deque<Effect.Propose> patient = new ArrayDeque<>();
+  // One of these goes into an entry, so that short proposals do not queue behind them all.
+  private final Deque<Effect.Propose> large = new ArrayDeque<>();
   private final Housekeeping housekeeping;
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents;
@@ -87,24 +100,24 @@ final class ParticipantHost {
     this.config = config;
     this.leader = leader;
     this.ownership = replica.ownership();
-    this.intents = new IntentIndex(serving::nowNanos);
+
     this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
     this.participants = participantConfig(config);
     // Writes that were acknowledged took their timestamps from this clock, too.
     long mark = serving.clock().now();
     TermBound bound = TermBound.of(replica.bound(), leader.term);
     long lowWater = Math.max(mark, replica.store().closedTs());
-    StoredShardState state = replica.shardState();
+    this.state = replica.shardState();
     this.participant =
         new Participant(
             participants,
             new RaisedBound(bound, lowWater),
-            new IndexedShardState(state, intents),
+            state,
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             new RowPatcher(),
             locks);
     this.answers = new HostedAnswers(replica, serving, this::retry);
-    state.allIntents().forEach(intents::add);
+    this.intents = participant.intents();
     usedNanos = serving.nowNanos();
   }
 
@@ -155,7 +168,7 @@ final class ParticipantHost {
     switch (call) {
       case HostedCall.Remote remote -> {
         usedNanos = serving.nowNanos();
-        intents.heard(remote.request());
+
         Failure full = serving.held().refusal(remote.request());
         if (full == null) {
           ask(call, remote.request(), Long.MAX_VALUE);
@@ -167,7 +180,7 @@ final class ParticipantHost {
       case HostedCall.Write write ->
           ask(
               call,
-              SingleWrite.request(write.write(), idOf(write), write.attempt(), replica.store()),
+              SingleWrite.request(write.write(), idOf(write), write.attempt()),
               write.write().deadlineNanos() / 1_000_000);
     }
   }
@@ -207,11 +220,22 @@ final class ParticipantHost {
   }
 
   private void land(long proposal, boolean applied) {
-    List<Change> landed = inFlight.remove(proposal);
-    if (landed != null) {
-      intents.landed(landed, applied);
-    }
+    inFlight.remove(proposal);
     step(new Input.Landed(proposal, applied));
+  }
+
+  /// Has the participant index the stored intents, even if nobody asks anything.
+  void start() {
+    step(new Input.BoundMoved());
+  }
+
+  /// Hands the participant a read that is done; returns whether there are more.
+  boolean completeRead() {
+    Input done = readsDone.poll();
+    if (done != null) {
+      step(done);
+    }
+    return !readsDone.isEmpty();
   }
 
   void tick() {
@@ -227,8 +251,8 @@ final class ParticipantHost {
     }
     while (!next.isEmpty()) {
       long millis = serving.nowNanos() / 1_000_000;
-      List<Effect> effects =
-          participant.step(next.element(), new Now(serving.clock().now(), millis));
+      Now now = new Now(serving.clock().now(), millis);
+      List<Effect> effects = ReadScope.cacheOnly(() -> participant.step(next.element(), now));
       effects.forEach(this::perform);
       next.remove();
     }
@@ -255,6 +279,15 @@ final class ParticipantHost {
           answers.answer(call, reply.response(), reply.shown());
         }
       }
+      case Effect.Read(var read) ->
+          replica
+              .proposer()
+              .readPool()
+              .execute(() -> {
+                state.run(read);
+                readsDone.add(new Input.ReadDone(read));
+                replica.flush();
+              });
       case Effect.Drop drop -> fail(drop.call(), replica.notLeader());
       case Effect.Refuse refuse -> fail(refuse.call(), refuse.failure());
       case Effect.RenewBound _ -> {
@@ -277,8 +310,11 @@ final class ParticipantHost {
       next.add(new Input.Landed(propose.proposal(), false));
       return;
     }
-    inFlight.put(propose.proposal(), propose.changes());
-    intents.proposed(propose.changes());
+    inFlight.add(propose.proposal());
+    if (propose.changes().size() >= LARGE_CHANGES) {
+      large.add(propose);
+      return;
+    }
     long patience = patienceNanos(propose.changes());
     if (patience == 0) {
       ready.add(propose);
@@ -312,7 +348,7 @@ final class ParticipantHost {
   }
 
   boolean hasProposals() {
-    return !ready.isEmpty() || !housekeeping.isEmpty() || (!patient.isEmpty() && patienceIsOver());
+    return ready() > 0 || !housekeeping.isEmpty() || (!patient.isEmpty() && patienceIsOver());
   }
 
   private boolean patienceIsOver() {
@@ -321,12 +357,21 @@ final class ParticipantHost {
 
   /// Returns how many proposals somebody waits for.
   int ready() {
-    return ready.size();
+    return ready.size() + large.size();
+  }
+
+  /// Returns whether the next entry is large enough without waiting for more.
+  boolean hasLargeProposal() {
+    return !large.isEmpty();
   }
 
   /// Moves what is ready into an entry, as far as it fits.
   void fill(EntryWriter writer, InFlightEntry entry) {
-    housekeeping.fill(writer, entry, !(ready.isEmpty() && patient.isEmpty()));
+    housekeeping.fill(writer, entry, ready() > 0 || !patient.isEmpty());
+    if (!large.isEmpty()
+        && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
+      ready.add(large.remove());
+    }
     long latest = 0;
     while (!(ready.isEmpty() && patient.isEmpty())
         && (writer.count() == 0 || writer.bytes() < config.entryBytesMax())) {
@@ -368,9 +413,9 @@ final class ParticipantHost {
     return complete;
   }
 
-  /// Returns the transactions that have intents in the shard. Any thread.
-  List<IntentHolder> intentHolders() {
-    return intents.holders();
+  /// Any thread.
+  IntentIndex intents() {
+    return intents;
   }
 
   /// Returns for how long nothing happens unless somebody asks.
@@ -413,6 +458,7 @@ final class ParticipantHost {
     left.forEach(call -> HostedAnswers.fail(call, uncertain(call, failure)));
     housekeeping.failAll(failure);
     ready.clear();
+    large.clear();
     patient.clear();
     holds(0);
   }

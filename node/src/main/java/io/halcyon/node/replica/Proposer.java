@@ -9,6 +9,7 @@ import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.txn.lock.LockTable;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,10 @@ final class Proposer {
     gathering.read();
   }
 
+  Executor readPool() {
+    return evaluation.reads();
+  }
+
   int queued() {
     return backlog.ops();
   }
@@ -241,6 +246,7 @@ final class Proposer {
   private void beginHost(LeaderState leader, LockTable locks) {
     prefetches.keepOnlyOf(null);
     host = ParticipantHost.begin(replica, serving, config, leader, locks);
+    host.start();
     log.atDebug()
         .addKeyValue("shard", replica.shard())
         .addKeyValue("term", leader.term)
@@ -259,17 +265,26 @@ final class Proposer {
       tickNanos = Long.MAX_VALUE;
       participant.tick();
     }
+    boolean readsLeft;
+    do {
+      readsLeft = participant.completeRead();
+    } while (readsLeft && !turns.sliceIsOver());
     hostAsked(participant);
     PendingWrite write;
     while ((write = next()) != null) {
       host(leader, participant, write);
+      if (turns.sliceIsOver()) {
+        break;
+      }
     }
     participant.close();
     if (leader.inFlightCount() == 0) {
       gathering.landed(participant.ready(), serving.nowNanos());
     }
     while (participant.hasProposals() && mayPropose(leader, participant)) {
-      if (leader.inFlightCount() == 0 && gathers(participant.ready())) {
+      if (leader.inFlightCount() == 0
+          && !participant.hasLargeProposal()
+          && gathers(participant.ready())) {
         break;
       }
       fill(leader, participant);
@@ -278,20 +293,28 @@ final class Proposer {
     if (asked.isEmpty() && participant.idle()) {
       leader.pending.appliedUnseen(serving.clock().now());
       endHost(replica.notLeader());
-      replica.intents().recheck(replica.shardState()::holdsIntents);
+      // Its index has no intents, and knows all but those of a later leader.
+      replica
+          .intents()
+          .recheck(() ->
+              replica.store().appliedTerm() != leader.term
+                  || !participant.serves(replica.leader()));
       leader.participating(false);
     }
-    return !queue.isEmpty() || !asked.isEmpty() || !landed.isEmpty();
+    return readsLeft
+        || !deferred.isEmpty()
+        || !queue.isEmpty()
+        || !asked.isEmpty()
+        || !landed.isEmpty();
   }
 
   /// Hands the participant what was asked of it, as far as there is time.
   private void hostAsked(ParticipantHost participant) {
     do {
-      HostedCall call = asked.peek();
-      if (call == null || (call.mayTakeLong() && !turns.mayTakeLong())) {
+      HostedCall call = asked.poll();
+      if (call == null) {
         return;
       }
-      asked.remove();
       if (participant.takes(call)) {
         participant.ask(call);
       } else {

@@ -16,6 +16,8 @@ import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.bound.LogBound;
+import io.halcyon.txn.participant.IntentHolder;
+import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.util.Comparator;
@@ -437,7 +439,13 @@ public final class Replica {
   /// Returns the transactions that have intents here; none unless this replica leads.
   List<IntentHolder> intentHolders() {
     ParticipantHost host = proposer.host();
-    return host == null ? List.of() : host.intentHolders();
+    return host == null ? List.of() : host.intents().holders();
+  }
+
+  /// Returns where the intents are; null unless transactions take part in this leader's term.
+  @Nullable IntentIndex intentIndex() {
+    ParticipantHost host = proposer.host();
+    return host != null && host.serves(leader) ? host.intents() : null;
   }
 
   public IntentStats intentStats() {

@@ -9,7 +9,7 @@ import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.wire.Bodies;
 import io.halcyon.proto.internal.v1.CallResult;
-import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.rpc.ProgramResults;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.ShardState;
@@ -30,31 +30,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Immutable. The keys are locked while it is evaluated, so the store's newest versions are what it
 /// sees.
-record SingleWrite(Command command, @Nullable RequestBinding binding, ShardStore store)
-    implements Request.Operation {
+record SingleWrite(Command command, @Nullable RequestBinding binding) implements Request.Operation {
   /// Names this coordinator: outcomes of single operations are the leader's own, whichever it is.
   private static final long COORDINATOR = 0;
 
   /// Returns the request for one attempt.
-  static Request.Apply request(
-      PendingWrite write, RequestId request, int attempt, ShardStore store) {
+  static Request.Apply request(PendingWrite write, RequestId request, int attempt) {
     Command command = write.command();
     List<Key> keys = command.keys().stream().map(Key::new).distinct().toList();
     TxnId id = new TxnId(request, COORDINATOR, attempt);
     return new Request.Apply(
-        new TxnRef(id, new Key(command.anchor())),
-        keys,
-        new SingleWrite(command, write.binding(), store));
+        new TxnRef(id, new Key(command.anchor())), keys, new SingleWrite(command, write.binding()));
   }
 
   @Override
   public Request.Evaluated evaluate(ShardState state, long at) {
     Sink sink = new Sink();
-    Evaluator.Result result = new Evaluator(sink, new Overlay(store::newest)).evaluate(command, at);
+    Evaluator.Result result =
+        new Evaluator(sink, new Overlay(key -> newest(state, key))).evaluate(command, at);
     return new Request.Evaluated(
         new ArrayList<>(sink.writes.values()),
         new Value(BoundAnswer.encode(binding, new RememberedOutcome(at, result).answer()), 0),
         sink.load);
+  }
+
+  private static @Nullable Version newest(ShardState state, byte[] key) {
+    var version = state.newest(new Key(key));
+    Value value = version.value();
+    return value == null
+        ? null
+        : new Version(version.timestamp(), value.expiresAtMillis(), value.bytes());
   }
 
   /// Decodes the answer that is remembered under a write's request id. The result is a refusal if

@@ -346,9 +346,10 @@ class ParticipantHostTest {
   void whoWantsMoreKeysThanThereIsRoomForIsRefusedAndOthersGoOn() throws IOException {
     try (TestShard shard = TestShard.led(directory, 1)) {
       TxnRef large = txn("elsewhere");
-      List<String> prefixes = List.of("a", "b", "c", "d", "e");
-      prefixes.forEach(
-          prefix -> shard.transact(1, prepareMany(large, prefix)).as(Response.Prepared.class));
+      shard.transact(1, prepareMany(large, "a")).as(Response.Prepared.class);
+      List<String> prefixes = List.of("b", "c", "d", "e");
+      prefixes.forEach(prefix ->
+          shard.transact(1, prepareMany(txn(prefix), prefix)).as(Response.Prepared.class));
       assertThat(shard.transact(1, prepareMany(large, "f")).failure())
           .isInstanceOf(Failure.TxnTooLarge.class);
       shard.transact(1, prepare(txn("z"), set("z", "1"))).as(Response.Prepared.class);

@@ -41,6 +41,18 @@ public final class ReadScope {
     }
   }
 
+  /// Runs `reads` so that they may block, even inside {@link #cacheOnly}.
+  public static <T> T blocking(Supplier<T> reads) {
+    ReadScope scope = current();
+    boolean outer = scope.cacheOnly;
+    scope.cacheOnly = false;
+    try {
+      return reads.get();
+    } finally {
+      scope.cacheOnly = outer;
+    }
+  }
+
   /// Runs `reads`, which use no other store, on one snapshot. The caller is inside the gate.
   static <T> T onSnapshot(Database database, long sequence, Supplier<T> reads) {
     ReadScope scope = current();

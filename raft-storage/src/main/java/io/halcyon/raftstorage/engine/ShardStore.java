@@ -165,6 +165,11 @@ public final class ShardStore implements AutoCloseable {
     return writer.maxTimestamp();
   }
 
+  /// Returns an upper bound on the timestamps of all deletions.
+  public long maxDeletion() {
+    return writer.maxDeletion();
+  }
+
   /// Returns the timestamp below which reads are refused.
   public long gcHorizon() {
     return horizon.get();

@@ -1,11 +1,14 @@
 package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.raftstorage.engine.ChangeCheck;
 import io.halcyon.raftstorage.engine.KeyState;
+import io.halcyon.raftstorage.engine.ReadScope;
 import io.halcyon.raftstorage.engine.ScanPage;
 import io.halcyon.raftstorage.engine.ScanRange;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StoredRecord;
+import io.halcyon.txn.participant.AsyncRead;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -20,6 +23,7 @@ import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// `OutOfRange`, records that do not follow their layout with `Corrupted`.
 ///
 /// Thread-safe, but what two calls return belongs together only if nothing is applied in between to
-/// what they ask about; the participant waits for keys with changes in flight.
+/// what they ask about; the participant waits for keys with changes in flight, or has its read
+/// {@link #run} on a snapshot.
 public final class StoredShardState implements ShardState {
   /// A page of a scan ends once its keys and values reach this many bytes.
   private static final long PAGE_BYTES_MAX = 1L << 20;
@@ -64,7 +69,7 @@ public final class StoredShardState implements ShardState {
     return at(key, readAt, true);
   }
 
-  /// The same for a caller that may know that the key has no intent, which spares a native call.
+  @Override
   public Version at(Key key, long readAt, boolean mayHaveIntent) {
     KeyState state = store.state(key.bytes(), readAt, KeyState.NEVER_EXACT);
     Intent intent =
@@ -86,10 +91,35 @@ public final class StoredShardState implements ShardState {
   }
 
   @Override
-  public boolean changed(Span span, long after, long upTo) {
-    return store
-        .changed(span.start().bytes(), endOf(span), after, upTo, Integer.MAX_VALUE, owns)
-        .changed();
+  public Changes changed(Span span, long after, long upTo, int keysMax) {
+    ChangeCheck page = store.changed(span.start().bytes(), endOf(span), after, upTo, keysMax, owns);
+    byte[] resume = page.resumeKey();
+    return new Changes(page.changed(), resume == null ? null : rest(span, resume, false));
+  }
+
+  @Override
+  public Version newest(Key key) {
+    var version = store.newest(key.bytes());
+    return version == null
+        ? new Version(store.maxDeletion(), null)
+        : new Version(version.timestamp(), new Value(version.value(), version.expiresAtMillis()));
+  }
+
+  @Override
+  public <T> T blocking(Supplier<T> reads) {
+    return ReadScope.blocking(reads);
+  }
+
+  /// Runs a participant's read on one snapshot; blocks. A failure is left in the read.
+  public void run(AsyncRead read) {
+    try {
+      store.onSnapshot(() -> {
+        read.run(this);
+        return read;
+      });
+    } catch (RuntimeException e) {
+      read.fail(e);
+    }
   }
 
   /// Returns a page that may be short, even empty, with a rest, when much was passed over or is
@@ -161,11 +191,6 @@ public final class StoredShardState implements ShardState {
   /// Returns every intent of the keys that the shard serves, as {@link #intents} does.
   public Stream<Intent> allIntents() {
     return intents(new Span(new Key(FIRST_KEY), null), false);
-  }
-
-  /// Returns whether a key that the shard serves has an intent.
-  public boolean holdsIntents() {
-    return allIntents().findAny().isPresent();
   }
 
   @Override

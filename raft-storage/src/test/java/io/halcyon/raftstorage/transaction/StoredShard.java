@@ -106,6 +106,10 @@ final class StoredShard implements AutoCloseable {
           answers.put(reply.call(), reply.response());
           shown.put(reply.call(), reply.shown());
         }
+        case Effect.Read(var read) -> {
+          db.state().run(read);
+          step(new Input.ReadDone(read));
+        }
         case Effect.Drop _ -> {}
         case Effect.Refuse refuse -> throw new HalcyonException(refuse.failure());
         case Effect.RenewBound renew -> {

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.participant.ShardState.Page;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
@@ -270,7 +271,11 @@ class StoredShardStatePropertyTest {
     assertThat(state.intents(span, true).toList()).isEqualTo(model.intents(span).reversed());
     long from = past(random);
     long upTo = past(random);
-    assertThat(state.changed(span, from, upTo))
+    ShardState.Changes changes = new ShardState.Changes(false, span);
+    while (changes.rest() != null) {
+      changes = state.changed(changes.rest(), from, upTo, 1 + random.nextInt(4));
+    }
+    assertThat(changes.found())
         .as("changed %s in (%d, %d]", span, from, upTo)
         .isEqualTo(model.changed(span, from, upTo));
     boolean reverse = random.nextBoolean();
@@ -307,7 +312,7 @@ class StoredShardStatePropertyTest {
     Span all = new Span(KEYS.getFirst(), null);
     refused(() -> state.at(key(random), below));
     refused(() -> state.lastWriteAfter(key(random), below));
-    refused(() -> state.changed(all, below, clock));
+    refused(() -> state.changed(all, below, clock, 1));
     refused(() -> state.scan(all, below, 5, false));
   }
 

@@ -254,6 +254,10 @@ final class TxnReplica implements RaftMember.Listener {
         }
       }
       case Effect.Reply reply -> reply(now, reply);
+      case Effect.Read(var read) -> {
+        read.run(state);
+        step(new Input.ReadDone(read), null);
+      }
       case Effect.Drop drop -> {
         Waiting waiting = now.calls.remove(drop.call());
         if (waiting != null) {

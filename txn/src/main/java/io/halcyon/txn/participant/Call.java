@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// A request from its arrival until it is answered; evaluated anew each time that what it waited
 /// for has happened. Keeps what must not change between evaluations.
 final class Call {
+  /// The id of the calls that the participant makes itself, which are not answered.
+  static final long INTERNAL = -1;
+
   final long id;
   final Request request;
   final long sinceMillis;
@@ -29,10 +32,20 @@ final class Call {
   /// When it was evaluated last: so its lock has changed hands, if it waits for one.
   long triedMillis;
 
+  /// What was prefetched for it; null if nothing was.
+  @Nullable Prefetched prefetched;
+
   Call(Input.Asked asked, long sinceMillis) {
     this.id = asked.call();
     this.request = asked.request();
     this.sinceMillis = sinceMillis;
     this.untilMillis = asked.untilMillis();
+  }
+
+  void dropPrefetched() {
+    if (prefetched != null) {
+      prefetched.close();
+      prefetched = null;
+    }
   }
 }

@@ -26,6 +26,9 @@ public sealed interface Effect {
   /// Answer a call with a failure that asking again cannot mend: a read below the garbage horizon.
   record Refuse(long call, Failure failure) implements Effect {}
 
+  /// Run this on a snapshot and outside the turn, then report `ReadDone` to the same participant.
+  record Read(AsyncRead read) implements Effect {}
+
   /// Replicate an entry with a bound at or above `readAt` in this term, then report `BoundMoved`.
   record RenewBound(long readAt) implements Effect {}
 }

@@ -63,16 +63,34 @@ final class Flights {
       long at,
       @Nullable RequestId decision,
       Landing landing) {
-    proposals++;
-    flights.put(
-        proposals,
+    add(
         new Flight(
-            new ArrayList<>(touched), lays(changes) ? at : Long.MAX_VALUE, decision, landing));
-    touched.forEach(key -> keys.put(key, at));
-    if (decision != null) {
-      decisions.add(decision);
-    }
+            new ArrayList<>(touched), lays(changes) ? at : Long.MAX_VALUE, decision, landing),
+        at);
     turn.add(new Effect.Propose(proposals, changes, at));
+  }
+
+  /// Treats a commit as in flight while it is validated, so that its timestamp stays valid:
+  /// readers, writers and other decisions wait, and nothing at or above `at` is closed.
+  ///
+  /// @return the number by which it lands
+  long reserve(List<Key> written, long at, RequestId decision) {
+    add(new Flight(written, at, decision, (_, _) -> {}), at);
+    return proposals;
+  }
+
+  private void add(Flight flight, long readsFrom) {
+    proposals++;
+    flights.put(proposals, flight);
+    flight.keys().forEach(key -> keys.put(key, readsFrom));
+    if (flight.decision() != null) {
+      decisions.add(flight.decision());
+    }
+  }
+
+  /// Lets reads pass the resolution in flight on these keys. They must use a snapshot.
+  void admitReads(List<Key> resolved) {
+    resolved.forEach(key -> keys.put(key, Long.MAX_VALUE));
   }
 
   /// Takes a landed proposal out; null if it is not known (reported twice).

@@ -19,6 +19,9 @@ public sealed interface Input {
   /// @param proposal see `Effect.Propose`
   record Landed(long proposal, boolean applied) implements Input {}
 
+  /// An `Effect.Read` has run, or failed.
+  record ReadDone(AsyncRead read) implements Input {}
+
   /// An entry that carries a greater bound has been applied.
   record BoundMoved() implements Input {}
 

@@ -6,8 +6,10 @@ import io.halcyon.txn.record.Key;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// The calls that wait, by what they wait for; each in one place, in the order of coming.
@@ -16,6 +18,7 @@ final class Parking {
   private final Map<RequestId, List<Call>> forDecision = new LinkedHashMap<>();
   private final Map<RequestId, List<Call>> forOutcome = new LinkedHashMap<>();
   private final Map<Key, List<Call>> forLock = new LinkedHashMap<>();
+  private final Set<Call> forPrefetch = new LinkedHashSet<>();
   private List<Call> forBound = new ArrayList<>();
 
   void park(Call call, Wait wait) {
@@ -25,6 +28,7 @@ final class Parking {
       case Wait.ForDecision w -> add(forDecision, w.request(), call);
       case Wait.ForOutcome w -> add(forOutcome, w.request(), call);
       case Wait.ForLock w -> add(forLock, w.key(), call);
+      case Wait.ForPrefetch _ -> forPrefetch.add(call);
       case Wait.ForBound _ -> forBound.add(call);
     }
   }
@@ -50,13 +54,19 @@ final class Parking {
     return take(forLock, key);
   }
 
+  /// Takes out a call whose prefetch is done; returns false if it was withdrawn meanwhile.
+  boolean prefetched(Call call) {
+    return forPrefetch.remove(call);
+  }
+
   List<Call> boundMoved() {
     List<Call> all = forBound;
     forBound = new ArrayList<>();
     return all;
   }
 
-  /// Takes out some of those who wait for one of some keys, in whichever way, or for the bound.
+  /// Takes out some of those who wait for one of some keys, in whichever way, for the bound or for
+  /// a prefetch.
   List<Call> withdraw(Collection<Key> keys, Predicate<Call> which) {
     List<Call> taken = new ArrayList<>();
     Predicate<Call> taking = call -> which.test(call) && taken.add(call);
@@ -65,6 +75,7 @@ final class Parking {
       remove(forKey, key, taking);
     }
     forBound.removeIf(taking);
+    forPrefetch.removeIf(taking);
     return taken;
   }
 
@@ -100,7 +111,7 @@ final class Parking {
     return taken;
   }
 
-  /// Returns whether no call waits.
+  /// Returns whether no call waits for something that a tick may bring.
   boolean isEmpty() {
     return forBound.isEmpty()
         && forKey.isEmpty()

@@ -58,7 +58,9 @@ public final class Participant {
   private static final int RENEWAL_TICKS = 5;
 
   private final ParticipantConfig config;
-  private final ShardState state;
+  private final TurnState state;
+  private final IntentIndex intents;
+  private final Prefetched.Registry prefetches = new Prefetched.Registry();
   private final Flights flights = new Flights();
   private final Parking parking = new Parking();
   private final LockTable locks;
@@ -66,6 +68,8 @@ public final class Participant {
   private final Reader reader;
   private final Writer writer;
   private final Resolver resolver;
+  private final Validator validator;
+  private final IntentPager pager;
   private boolean forgetting;
   private long protectedFromMillis = Long.MAX_VALUE;
   private long renewing;
@@ -83,24 +87,38 @@ public final class Participant {
       LockTable locks) {
     this.locks = locks;
     this.config = config;
-    this.state = state;
-    Scene scene = new Scene(bound, state, cache, flights, locks, new RecentWriters(), patcher);
+    this.intents = new IntentIndex(state.limits().indexedKeys());
+    this.state = new TurnState(state, intents);
+    Scene scene =
+        new Scene(bound, this.state, intents, cache, flights, locks, new RecentWriters(), patcher);
     this.anchor = new Anchor(scene, config);
     this.resolver = new Resolver(scene, this::unlocked);
-    this.reader = new Reader(scene, resolver);
-    this.writer = new Writer(scene, anchor, reader, this::unlocked);
+    this.validator = new Validator(scene);
+    this.pager = new IntentPager(scene, resolver);
+    this.reader = new Reader(scene, resolver, validator);
+    this.writer = new Writer(scene, anchor, reader, validator, this::unlocked);
   }
 
   /// Takes one input and returns what must be done.
   public List<Effect> step(Input input, Now now) {
     Turn turn = new Turn(now);
-    switch (input) {
-      case Input.Asked asked -> evaluate(turn, new Call(asked, now.monotonicMillis()));
-      case Input.Landed landed -> landed(turn, landed);
-      case Input.BoundMoved _ -> evaluate(turn, parking.boundMoved());
-      case Input.Tick _ -> tick(turn);
+    pager.begin(turn);
+    for (Input next = input; next != null; next = turn.nextFollowUp()) {
+      switch (next) {
+        case Input.Asked asked -> asked(turn, new Call(asked, now.monotonicMillis()));
+        case Input.Landed landed -> landed(turn, landed);
+        case Input.ReadDone done -> done.read().complete(turn);
+        case Input.BoundMoved _ -> evaluate(turn, parking.boundMoved());
+        case Input.Tick _ -> tick(turn);
+      }
     }
+    pager.advance(turn);
     return turn.effects();
+  }
+
+  /// Returns where the shard's intents are. It begins to find out with the first step.
+  public IntentIndex intents() {
+    return intents;
   }
 
   /// Returns the greatest timestamp up to `wanted` that may be closed now; tell {@link #closed} if
@@ -140,6 +158,15 @@ public final class Participant {
     return locks.holders();
   }
 
+  private void asked(Turn turn, Call call) {
+    intents.heard(call.request, turn.millis());
+    if (Footprint.keysOf(call.request).size() > state.limits().inlineKeys()) {
+      parking.park(call, prefetch(turn, call));
+    } else {
+      evaluate(turn, call);
+    }
+  }
+
   private void evaluate(Turn turn, Collection<Call> calls) {
     calls.forEach(call -> evaluate(turn, call));
   }
@@ -149,14 +176,17 @@ public final class Participant {
     call.triedMillis = turn.millis();
     Wait wait;
     try {
-      wait = attempt(turn, call);
+      wait = state.evaluating(call, () -> attemptOrPrefetch(turn, call));
     } catch (HalcyonException e) {
       if (!(e.failure() instanceof Failure.OutOfRange)) {
         throw e; // the store is of no use any more, and with it the term
       }
       // Every evaluation reads before it proposes or answers, so nothing has come of it.
-      turn.add(new Effect.Refuse(call.id, e.failure()));
+      turn.refuse(call, e.failure());
       return;
+    }
+    if (wait.settled()) {
+      call.dropPrefetched();
     }
     if (wait instanceof Wait.ForBound bound) {
       renew(turn, bound.readAt());
@@ -167,7 +197,39 @@ public final class Participant {
     parking.park(call, wait);
   }
 
+  private Wait attemptOrPrefetch(Turn turn, Call call) {
+    try {
+      return attempt(turn, call);
+    } catch (WouldBlockException _) {
+      return call.prefetched != null && call.prefetched.isComplete()
+          ? state.stored().blocking(() -> attempt(turn, call))
+          : prefetch(turn, call);
+    }
+  }
+
+  /// Reads a call's records outside the turn, and evaluates it then.
+  private Wait prefetch(Turn turn, Call call) {
+    if (call.prefetched == null) {
+      call.prefetched = new Prefetched(prefetches, call.request);
+    }
+    call.prefetched.fetch(
+        turn,
+        intents,
+        writer.looksBackTo(turn, call),
+        later -> {
+          if (parking.prefetched(call)) {
+            evaluate(later, call);
+          }
+        });
+    return new Wait.ForPrefetch();
+  }
+
   private Wait attempt(Turn turn, Call call) {
+    Wait cleared =
+        locker(call.request) == null ? Turn.SETTLED : resolver.clearFor(turn, call.request);
+    if (!cleared.settled()) {
+      return cleared;
+    }
     return switch (call.request) {
       case Request.Read read -> reader.read(turn, call, read);
       case Request.Refresh refresh -> reader.refresh(turn, call, refresh);
@@ -245,6 +307,8 @@ public final class Participant {
     if (flight == null) {
       return;
     }
+    prefetches.landed(flight);
+    pager.wake();
     flight.landing().landed(turn, landed.applied());
     List<Call> next = new ArrayList<>();
     flight.keys().forEach(key -> next.addAll(parking.landed(key)));
@@ -264,6 +328,8 @@ public final class Participant {
     long now = turn.millis();
     if (now - expiredMillis >= config.keepPlaceMillis() / 4) {
       expiredMillis = now;
+      validator.expire(now);
+      pager.wake();
       unlocked(
           turn,
           locks.expire(now - config.keepPlaceMillis(), now - config.heartbeatTimeoutMillis(), now));
@@ -313,7 +379,13 @@ public final class Participant {
       parking.park(call, new Wait.ForLock(key));
       return;
     }
-    List<Blocker> blockers = writer.blockers(turn, owner, key, call.mode);
+    List<Blocker> blockers;
+    try {
+      blockers = state.evaluating(call, () -> writer.blockers(turn, owner, key, call.mode));
+    } catch (WouldBlockException _) {
+      parking.park(call, prefetch(turn, call));
+      return;
+    }
     long waited = turn.millis() - since;
     turn.reply(call, new Response.Waiting(key, blockers, waited), 0);
   }

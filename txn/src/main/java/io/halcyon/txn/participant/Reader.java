@@ -1,89 +1,39 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.Request.Check;
-import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
-import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
-import io.halcyon.txn.record.TxnOutcome;
-import io.halcyon.txn.record.Value;
-import io.halcyon.txn.record.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads under C1, in its order: note in the cache, wait for writes in flight at or below, see that
 /// a bound covers it, read. A refresh is the same at a later timestamp, and asks only whether
 /// anything has changed.
+///
+/// Once admitted, a read gives the same result whenever it is made. It runs in the turn if it is
+/// short and in memory, and else on a snapshot.
 final class Reader {
-  /// Points beyond so many bytes are left for the next request, so that an answer fits a message.
-  private static final long POINT_BYTES_MAX = 1 << 20;
-
-  /// Ranges are left beyond fewer: one alone may have a page of as many as all points.
-  private static final long RANGE_BYTES_MAX = POINT_BYTES_MAX / 2;
-
-  /// A page of a range ends after so many bytes of intents, and no more are told as obstacles.
-  private static final long INTENT_BYTES_MAX = POINT_BYTES_MAX / 4;
-
-  /// What an intent takes besides its keys and its value, about.
-  private static final int INTENT_OVERHEAD_BYTES = 64;
-
-  /// More ranges than this are noted as one over them all: by themselves they would push out what
-  /// others have noted, and that counts as a read of every key.
+  /// Of more ranges than this, neighbours in one index are noted as one, which is cheaper.
   private static final int NOTED_APART_MAX = 32;
 
   private final Scene scene;
+  private final Validator validator;
   private final Resolver resolver;
   private long keysPinnedUpTo;
 
-  Reader(Scene scene, Resolver resolver) {
+  Reader(Scene scene, Resolver resolver, Validator validator) {
+    this.validator = validator;
     this.scene = scene;
     this.resolver = resolver;
-  }
-
-  /// What a read has found so far.
-  private static final class Findings {
-    private final long readAt;
-    private final Map<TxnId, Verdict> known = new HashMap<>();
-    private final List<Row> rows = new ArrayList<>();
-    private final List<Span> rest = new ArrayList<>();
-    private final List<Response.Obstacle> obstacles = new ArrayList<>();
-    private final Map<Intent, TxnOutcome> decidedHere = new LinkedHashMap<>();
-    private long shown;
-    private long bytes;
-    private long obstacleBytes;
-
-    Findings(long readAt, List<Verdict> known) {
-      this.readAt = readAt;
-      known.forEach(verdict -> this.known.put(verdict.txn(), verdict));
-    }
-
-    void shows(long timestamp) {
-      shown = Math.max(shown, timestamp);
-    }
-
-    /// Those that are left out are met when it is asked again.
-    void blockedBy(Intent intent) {
-      if (obstacleBytes <= INTENT_BYTES_MAX) {
-        obstacleBytes += bytesOfNames(intent);
-        obstacles.add(new Response.Obstacle(intent.txn(), intent.key()));
-      }
-    }
-
-    void add(Row row) {
-      bytes += row.bytes();
-      rows.add(row);
-    }
   }
 
   Wait read(Turn turn, Call call, Request.Read read) {
@@ -96,25 +46,48 @@ final class Reader {
     if (!wait.settled()) {
       return wait;
     }
-    Findings findings = new Findings(readAt, read.known());
-    int left = read.limit();
+    scene.intents().learn(read.known());
+    Map<Span, Span> intents = new HashMap<>();
     for (Span span : read.spans()) {
-      if (findings.bytes > POINT_BYTES_MAX) {
-        findings.rest.add(span);
-      } else if (span.isPoint()) {
-        findings.add(new Row(span.start(), point(findings, span.start(), own)));
-      } else if (left <= 0 || findings.bytes > RANGE_BYTES_MAX) {
-        findings.rest.add(span);
-      } else {
-        left -= range(findings, span, read, left);
+      Span part = scene.intents().narrow(span, readAt, own);
+      if (part != null) {
+        intents.put(span, part);
       }
     }
-    findings.decidedHere.forEach((intent, outcome) -> resolver.settle(turn, intent, outcome));
-    if (!findings.obstacles.isEmpty()) {
-      return turn.reply(call, new Response.Blocked(readAt, findings.obstacles), 0);
+    var admitted =
+        new RowReader.Admitted(
+            read, readAt, scene.intents().verdicts(read.known(), readAt), intents);
+    RowReader.Result result = inTurn(admitted);
+    if (result == null) {
+      AsyncRead.start(
+          turn,
+          snapshot -> new RowReader(snapshot, admitted).read(),
+          (later, found) -> answer(later, call, found),
+          (later, failure) -> later.refuse(call, failure));
+    } else {
+      answer(turn, call, result);
     }
-    Response rows = new Response.Rows(readAt, findings.rows, findings.rest);
-    return turn.reply(call, rows, findings.shown);
+    return Turn.SETTLED;
+  }
+
+  /// Returns null if the read is long, or needs a snapshot or the disk.
+  private RowReader.@Nullable Result inTurn(RowReader.Admitted admitted) {
+    if (admitted.read().spans().size() > scene.state().limits().inlineKeys()
+        || Lists.any(admitted.intents().values(), scene.intents()::isResolving)) {
+      return null;
+    }
+    try {
+      return new RowReader(scene.state().stored(), admitted).read();
+    } catch (WouldBlockException _) {
+      return null;
+    }
+  }
+
+  private void answer(Turn turn, Call call, RowReader.Result result) {
+    result
+        .decidedHere()
+        .forEach((txn, decided) -> resolver.settle(turn, txn, decided.outcome(), decided.keys()));
+    turn.reply(call, result.response(), result.shown());
   }
 
   /// Notes a read and returns what it must wait for.
@@ -170,101 +143,17 @@ final class Reader {
       return;
     }
     spans.stream().filter(Span::isPoint).forEach(span -> scene.cache().note(span, readAt, by));
-    scene.cache().note(ranges.stream().reduce(Span::hull).orElseThrow(), readAt, by);
-  }
-
-  private Version point(Findings findings, Key key, @Nullable TxnId own) {
-    Version stored = scene.state().at(key, findings.readAt);
-    Version seen = over(findings, stored, scene.state().intent(key), own);
-    findings.shows(seen.timestamp());
-    return seen;
-  }
-
-  /// Returns what is visible of a key with an intent: the later of the stored version and of what
-  /// the intent became.
-  private Version over(
-      Findings findings, Version stored, @Nullable Intent intent, @Nullable TxnId own) {
-    if (intent == null || intent.txn().id().equals(own) || intent.preparedAt() > findings.readAt) {
-      return stored;
-    }
-    Verdict verdict = verdict(findings, intent, findings.readAt);
-    return switch (verdict) {
-      case null -> {
-        findings.blockedBy(intent);
-        yield stored;
-      }
-      case Verdict.Committed committed ->
-          committed.at() <= findings.readAt && committed.at() > stored.timestamp()
-              ? new Version(committed.at(), intent.value())
-              : stored;
-      case Verdict.Aborted _, Verdict.Above _ -> stored;
-    };
-  }
-
-  /// Returns what is known of an intent's owner, if it settles a read at `readAt`.
-  private @Nullable Verdict verdict(Findings findings, Intent intent, long readAt) {
-    TxnId owner = intent.txn().id();
-    Verdict known = findings.known.get(owner);
-    TxnOutcome local = scene.state().record(intent.txn());
-    if (local != null) {
-      findings.decidedHere.put(intent, local);
-      return switch (local) {
-        case TxnOutcome.Committed committed -> new Verdict.Committed(owner, committed.at());
-        case TxnOutcome.Aborted _ -> new Verdict.Aborted(owner);
-      };
-    }
-    return known instanceof Verdict.Above above && above.pushedTo() < readAt ? null : known;
-  }
-
-  /// Reads a range, or the first rows of it that are wanted.
-  ///
-  /// @param left most rows
-  /// @return how many there were
-  private int range(Findings findings, Span span, Request.Read read, int left) {
-    boolean reverse = read.reverse();
-    int wanted = read.limitEach() == 0 ? Integer.MAX_VALUE : read.limitEach();
-    ShardState.Page page =
-        scene.state().scan(span, findings.readAt, Math.min(left, wanted), reverse);
-    findings.shows(page.shown());
-    Span rest = page.rest();
-    Span covered = rest == null ? span : span.without(rest);
-    Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
-    TreeMap<Key, Version> rows = new TreeMap<>(order);
-    page.rows().forEach(row -> rows.put(row.key(), row.version()));
-    long bytes = 0;
-    for (Iterator<Intent> all = scene.state().intents(covered, reverse).iterator();
-        all.hasNext(); ) {
-      Intent intent = all.next();
-      if (bytes > INTENT_BYTES_MAX) {
-        rows.tailMap(intent.key(), true).clear();
-        rest =
-            reverse
-                ? new Span(span.start(), intent.key().next())
-                : new Span(intent.key(), span.end());
-        break;
-      }
-      Value value = intent.value();
-      bytes += bytesOfNames(intent) + (value == null ? 0 : value.bytes().length);
-      Version stored = scene.state().at(intent.key(), findings.readAt);
-      Version seen = over(findings, stored, intent, read.reader());
-      findings.shows(seen.timestamp());
-      if (seen.exists()) {
-        rows.put(intent.key(), seen);
+    Span hull = ranges.getFirst();
+    for (Span range : ranges) {
+      int common = Arrays.mismatch(hull.start().bytes(), range.start().bytes());
+      if (common >= 0 && common < StoredKey.SQL_PREFIX_BYTES) {
+        scene.cache().note(hull, readAt, by);
+        hull = range;
       } else {
-        rows.remove(intent.key());
+        hull = hull.hull(range);
       }
     }
-    rows.forEach((key, version) -> findings.add(new Row(key, version)));
-    if (rest != null && rows.size() < wanted) {
-      findings.rest.add(rest);
-    }
-    return rows.size();
-  }
-
-  private static long bytesOfNames(Intent intent) {
-    return (long) INTENT_OVERHEAD_BYTES
-        + intent.key().bytes().length
-        + intent.txn().anchor().bytes().length;
+    scene.cache().note(hull, readAt, by);
   }
 
   Wait refresh(Turn turn, Call call, Request.Refresh refresh) {
@@ -280,11 +169,8 @@ final class Reader {
         return new Wait.ForBound(call.readAt);
       }
     }
-    Response changed = unchanged(refresh.txn(), refresh.checks(), refresh.upTo(), refresh.known());
-    if (changed == null) {
-      return turn.reply(call, new Response.Done(), 0);
-    }
-    return turn.reply(call, changed, shownBy(changed));
+    validator.validate(turn, call, refresh, later -> later.reply(call, new Response.Done(), 0));
+    return Turn.SETTLED;
   }
 
   /// Returns the timestamp that an answer about changes depends on.
@@ -293,74 +179,5 @@ final class Reader {
       return changed.at();
     }
     return response instanceof Response.WriteConflict conflict ? conflict.at() : 0;
-  }
-
-  /// Returns `LockLost`, `Changed` or `Blocked` unless everything is as it was up to `upTo`; the
-  /// caller has noted and admitted the read at `upTo`.
-  @Nullable Response unchanged(TxnId own, List<Check> checks, long upTo, List<Verdict> known) {
-    Findings findings = new Findings(upTo, known);
-    for (Check check : checks) {
-      Key key = check.span().start();
-      if (check.grant() != 0 && !scene.locks().heldSince(own.owner(), key, check.grant())) {
-        return new Response.LockLost(key);
-      }
-      if (check.from() >= upTo) {
-        continue;
-      }
-      Response changed = changedStored(check, upTo);
-      if (changed == null) {
-        changed = changedByIntent(findings, check, own);
-      }
-      if (changed != null) {
-        return changed;
-      }
-    }
-    return findings.obstacles.isEmpty() ? null : new Response.Blocked(upTo, findings.obstacles);
-  }
-
-  private @Nullable Response changedStored(Check check, long upTo) {
-    Span span = check.span();
-    if (!span.isPoint()) {
-      return scene.state().changed(span, check.from(), upTo)
-          ? new Response.Changed(span.start(), upTo, null)
-          : null;
-    }
-    long last = scene.state().lastWriteAfter(span.start(), check.from());
-    if (last > upTo) {
-      long visible = scene.state().at(span.start(), upTo).timestamp();
-      last = visible > check.from() ? visible : 0;
-    }
-    return last > 0
-        ? new Response.Changed(span.start(), last, scene.writers().writer(span.start(), last))
-        : null;
-  }
-
-  private @Nullable Response changedByIntent(Findings findings, Check check, TxnId own) {
-    Iterator<Intent> intents =
-        check.span().isPoint()
-            ? pointIntent(check.span().start()).iterator()
-            : scene.state().intents(check.span(), false).iterator();
-    while (intents.hasNext()) {
-      Intent intent = intents.next();
-      // Only reads settle what they meet.
-      findings.decidedHere.clear();
-      if (intent.txn().id().equals(own) || intent.preparedAt() > findings.readAt) {
-        continue;
-      }
-      Verdict verdict = verdict(findings, intent, findings.readAt);
-      if (verdict == null) {
-        findings.blockedBy(intent);
-      } else if (verdict instanceof Verdict.Committed committed
-          && committed.at() > check.from()
-          && committed.at() <= findings.readAt) {
-        return new Response.Changed(intent.key(), committed.at(), intent.txn());
-      }
-    }
-    return null;
-  }
-
-  private List<Intent> pointIntent(Key key) {
-    Intent intent = scene.state().intent(key);
-    return intent == null ? List.of() : List.of(intent);
   }
 }

@@ -1,15 +1,19 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Makes versions of intents, or removes them; repeated it changes nothing.
 final class Resolver {
@@ -24,6 +28,7 @@ final class Resolver {
   }
 
   Wait resolve(Turn turn, Call call, Request.Resolve resolve) {
+    scene.intents().decided(resolve.txn().id(), resolve.outcome());
     for (Key key : resolve.keys()) {
       if (scene.flights().busy(key)) {
         return new Wait.ForKey(key);
@@ -36,32 +41,28 @@ final class Resolver {
       unlocked.unlocked(turn, released);
       return Turn.SETTLED;
     }
-    long at = resolve.outcome() instanceof TxnOutcome.Committed committed ? committed.at() : 0;
+
     int[] open = {parts.size()};
     for (Part part : parts) {
-      scene
-          .flights()
-          .propose(
-              turn,
-              part.changes(),
-              part.keys(),
-              at,
-              null,
-              (then, applied) -> {
-                if (!applied) {
-                  // Whoever asks again finds the other parts done.
-                  then.drop(call);
-                  return;
-                }
-                open[0]--;
-                if (open[0] == 0) {
-                  Set<Key> released = over(resolve);
-                  then.reply(call, new Response.Done(), 0);
-                  unlocked.unlocked(then, released);
-                }
-              });
+      propose(
+          turn,
+          resolve,
+          part,
+          (then, applied) -> {
+            if (!applied) {
+              // Whoever asks again finds the other parts done.
+              then.drop(call);
+              return;
+            }
+            open[0]--;
+            if (open[0] == 0) {
+              Set<Key> released = over(resolve);
+              then.reply(call, new Response.Done(), 0);
+              unlocked.unlocked(then, released);
+            }
+          });
     }
-    if (resolve.over() && at > 0) {
+    if (resolve.over() && resolve.outcome() instanceof TxnOutcome.Committed) {
       handOn(turn, resolve, parts);
     }
     return Turn.SETTLED;
@@ -94,7 +95,7 @@ final class Resolver {
     long bytes = 0;
     for (Key key : resolve.keys()) {
       int before = changes.size();
-      changes(changes, resolve, key);
+      changes(changes, resolve, key, scene.state().intent(key));
       keys.add(key);
       bytes += bytes(changes.subList(before, changes.size()));
       if (bytes >= PART_BYTES) {
@@ -120,18 +121,83 @@ final class Resolver {
     return bytes;
   }
 
-  /// Ends an intent whose owner's record a read has found in this very shard: nobody else may ever
-  /// ask for it.
-  void settle(Turn turn, Intent intent, TxnOutcome outcome) {
-    Key key = intent.key();
-    if (scene.flights().busy(key)) {
-      return;
+  private void propose(Turn turn, Request.Resolve resolve, Part part, Flights.Landing landing) {
+    TxnId txn = resolve.txn().id();
+    long at = resolve.outcome() instanceof TxnOutcome.Committed committed ? committed.at() : 0;
+    List<Key> removed = new ArrayList<>();
+    for (Change change : part.changes()) {
+      if (change instanceof Change.RemoveIntent(Key key)) {
+        removed.add(key);
+      }
     }
-    Request.Resolve resolve = new Request.Resolve(intent.txn(), List.of(key), outcome, false);
+    scene
+        .flights()
+        .propose(
+            turn,
+            part.changes(),
+            part.keys(),
+            at,
+            null,
+            (then, applied) -> {
+              if (applied) {
+                scene.intents().removed(txn, removed);
+              }
+              landing.landed(then, applied);
+            });
+    if (scene.intents().isBulk(txn) && scene.intents().unscanned() == null) {
+      // Some page of it is always in flight, so a scan would wait for them all.
+      scene.flights().admitReads(part.keys());
+    } else if (at > 0) {
+      removed.forEach(key -> scene.writers().wrote(key, at, resolve.txn()));
+    }
+  }
+
+  /// Resolves stored intents of one transaction, whose keys have no changes in flight.
+  void resolvePage(
+      Turn turn, TxnRef txn, TxnOutcome outcome, List<Intent> intents, Flights.Landing landing) {
+    Request.Resolve resolve = new Request.Resolve(txn, List.of(), outcome, true);
     List<Change> changes = new ArrayList<>();
-    changes(changes, resolve, key);
-    long at = outcome instanceof TxnOutcome.Committed committed ? committed.at() : 0;
-    scene.flights().propose(turn, changes, List.of(key), at, null, (_, _) -> {});
+    intents.forEach(intent -> changes(changes, resolve, intent.key(), intent));
+    propose(
+        turn,
+        resolve,
+        new Part(Lists.map(intents, Intent::key), changes),
+        (then, applied) -> {
+          landing.landed(then, applied);
+          unlocked.unlocked(then, over(resolve));
+        });
+  }
+
+  /// Resolves intents whose transaction record a read has found in this shard: nobody else may ever
+  /// ask for it.
+  void settle(Turn turn, TxnRef txn, TxnOutcome outcome, List<Key> keys) {
+    scene.intents().decided(txn.id(), outcome);
+    List<Key> free = Lists.filter(keys, key -> !scene.flights().busy(key));
+    if (!free.isEmpty() && !scene.intents().isBulk(txn.id())) {
+      turn.followUp(new Input.Asked(Call.INTERNAL, new Request.Resolve(txn, free, outcome, false)));
+    }
+  }
+
+  /// Resolves, ahead of their pages, the intents of ended bulk transactions on the keys that a call
+  /// wants to lock. It would else push and resolve them one by one.
+  Wait clearFor(Turn turn, Request request) {
+    for (IntentIndex.Entry ended : scene.intents().resolving()) {
+      List<Key> held =
+          Lists.filter(
+              Footprint.keysOf(request), key -> ended.spans.contains(key) && holds(ended.txn, key));
+      if (!held.isEmpty()) {
+        TxnOutcome outcome = Objects.requireNonNull(ended.outcome);
+        turn.followUp(
+            new Input.Asked(Call.INTERNAL, new Request.Resolve(ended.txn, held, outcome, true)));
+        return new Wait.ForKey(held.getFirst());
+      }
+    }
+    return Turn.SETTLED;
+  }
+
+  private boolean holds(TxnRef txn, Key key) {
+    Intent intent = scene.state().intent(key);
+    return intent != null && intent.txn().id().equals(txn.id());
   }
 
   /// Lets the attempt's locks go if it needs them no more. One that was aborted has no use for any,
@@ -141,19 +207,18 @@ final class Resolver {
     return needless ? scene.locks().release(resolve.txn().id()) : Set.of();
   }
 
-  private void changes(List<Change> changes, Request.Resolve resolve, Key key) {
+  private void changes(
+      List<Change> changes, Request.Resolve resolve, Key key, @Nullable Intent intent) {
     TxnId txn = resolve.txn().id();
-    Intent intent = scene.state().intent(key);
     boolean found = intent != null && intent.txn().id().equals(txn);
     if (intent != null && found) {
       if (resolve.outcome() instanceof TxnOutcome.Committed committed) {
         changes.add(new Change.PutVersion(key, committed.at(), intent.value()));
-        scene.writers().wrote(key, committed.at(), intent.txn());
       }
       changes.add(new Change.RemoveIntent(key));
     }
     boolean worthKnowing = !scene.tooOld(resolve.txn());
-    if (worthKnowing && scene.state().resolved(txn, key) == null) {
+    if (worthKnowing && (found || scene.state().resolved(txn, key) == null)) {
       // Also where there was none: a prepare that is still under way must not lay one.
       changes.add(new Change.RememberResolved(txn, key, resolve.outcome()));
     }

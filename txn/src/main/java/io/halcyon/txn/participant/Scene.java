@@ -7,7 +7,8 @@ import io.halcyon.txn.record.TxnRef;
 /// What the parts of a participant share.
 record Scene(
     TermBound bound,
-    ShardState state,
+    TurnState state,
+    IntentIndex intents,
     ReadCache cache,
     Flights flights,
     LockTable locks,

@@ -11,13 +11,15 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state of one shard as the participant needs it: exactly what has been applied.
 ///
-/// Everything that the participant has proposed and that `Landed` was reported for is in it. Calls
-/// come from the thread that drives the participant; point methods must not open an iterator.
+/// Everything that the participant has proposed and that `Landed` was reported for is in it. Inside
+/// `Participant.step` a read may throw {@link WouldBlockException}; inside {@link AsyncRead#run} it
+/// blocks instead.
 public interface ShardState {
   /// Returns the version of `key` at `readAt`; {@link Version#ABSENT} if there is none. A deleted
   /// key's timestamp is that of its deletion or, where that is not known, any at or above it: it is
@@ -26,11 +28,22 @@ public interface ShardState {
   /// which the intent has committed.
   Version at(Key key, long readAt);
 
+  /// The same for a caller that may know that the key has no intent, which can spare a read.
+  default Version at(Key key, long readAt, boolean mayHaveIntent) {
+    return at(key, readAt);
+  }
+
+  /// Returns the newest version of `key`, even if it has expired. The timestamp of an absent key is
+  /// at or above that of its deletion.
+  Version newest(Key key);
+
   /// Returns the timestamp of the last version or deletion of `key` if it is above `after`, else 0.
   long lastWriteAfter(Key key, long after);
 
   /// Returns whether any key of `span` was written or deleted in `(after, upTo]`.
-  boolean changed(Span span, long after, long upTo);
+  ///
+  /// @param keysMax the page ends after about so many keys
+  Changes changed(Span span, long after, long upTo, int keysMax);
 
   /// Returns the existing keys of `span` at `readAt` in key order (descending if `reverse`).
   ///
@@ -55,6 +68,21 @@ public interface ShardState {
 
   /// Returns the greatest mark of {@link io.halcyon.txn.record.Change.ForgetBefore}; 0 at first.
   long forgottenBeforeMillis();
+
+  default PageLimits limits() {
+    return PageLimits.DEFAULT;
+  }
+
+  /// Runs reads that may block although they are inside `Participant.step`: of values that were
+  /// just prefetched, but are too large to be kept.
+  default <T> T blocking(Supplier<T> reads) {
+    return reads.get();
+  }
+
+  /// A page of the search for a change.
+  ///
+  /// @param rest what was not examined; null if a change or the end was found
+  record Changes(boolean found, @Nullable Span rest) {}
 
   /// Rows of a scan.
   ///

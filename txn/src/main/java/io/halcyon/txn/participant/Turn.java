@@ -3,6 +3,7 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.failure.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One step of a participant: its time, and what it has come to so far.
 final class Turn {
@@ -16,6 +17,7 @@ final class Turn {
 
   private final Now now;
   private final List<Effect> effects = new ArrayList<>();
+  private final List<Input> followUps = new ArrayList<>();
   private long rowBytes;
 
   Turn(Now now) {
@@ -39,17 +41,37 @@ final class Turn {
   Wait reply(Call call, Response response, long shown) {
     long bytes = response.rowBytes();
     if (bytes > SMALL_BYTES && rowBytes >= ROW_BYTES_MAX) {
-      effects.add(new Effect.Refuse(call.id, Failure.Overloaded.noRoom(bytes)));
+      refuse(call, Failure.Overloaded.noRoom(bytes));
     } else {
       rowBytes += bytes;
-      effects.add(new Effect.Reply(call.id, response, shown));
+      answer(call, new Effect.Reply(call.id, response, shown));
     }
     return Turn.SETTLED;
   }
 
   Wait drop(Call call) {
-    effects.add(new Effect.Drop(call.id));
+    answer(call, new Effect.Drop(call.id));
     return Turn.SETTLED;
+  }
+
+  void refuse(Call call, Failure failure) {
+    answer(call, new Effect.Refuse(call.id, failure));
+  }
+
+  private void answer(Call call, Effect answer) {
+    call.dropPrefetched();
+    if (call.id != Call.INTERNAL) {
+      effects.add(answer);
+    }
+  }
+
+  /// Has the participant take another input at the end of this step.
+  void followUp(Input input) {
+    followUps.add(input);
+  }
+
+  @Nullable Input nextFollowUp() {
+    return followUps.isEmpty() ? null : followUps.removeFirst();
   }
 
   List<Effect> effects() {

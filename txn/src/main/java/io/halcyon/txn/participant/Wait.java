@@ -5,7 +5,7 @@ import io.halcyon.txn.record.Key;
 
 /// What an evaluation waits for.
 sealed interface Wait {
-  /// Nothing: the call is answered, or will be when its proposal lands.
+  /// Nothing: the call is answered, or will be when its proposal lands or its read is done.
   record Settled() implements Wait {}
 
   default boolean settled() {
@@ -20,6 +20,9 @@ sealed interface Wait {
 
   /// A bound at or above `readAt` (C1).
   record ForBound(long readAt) implements Wait {}
+
+  /// Its records are being prefetched.
+  record ForPrefetch() implements Wait {}
 
   /// A lock is held.
   record ForLock(Key key) implements Wait {}

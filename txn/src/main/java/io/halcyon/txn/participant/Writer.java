@@ -12,6 +12,7 @@ import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.RequestOutcome;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
@@ -36,10 +37,12 @@ final class Writer {
   private final Scene scene;
   private final Anchor anchor;
   private final Reader reader;
+  private final Validator validator;
   private final Unlocked unlocked;
   private long closed;
 
-  Writer(Scene scene, Anchor anchor, Reader reader, Unlocked unlocked) {
+  Writer(Scene scene, Anchor anchor, Reader reader, Validator validator, Unlocked unlocked) {
+    this.validator = validator;
     this.scene = scene;
     this.anchor = anchor;
     this.reader = reader;
@@ -48,6 +51,18 @@ final class Writer {
 
   void closed(long timestamp) {
     closed = Math.max(closed, timestamp);
+  }
+
+  /// Returns the least timestamp above which a call may look for writes, apart from their bases.
+  long looksBackTo(Turn turn, Call call) {
+    long wanted = call.request.latest();
+    if (call.request instanceof Request.Lock) {
+      return wanted == 0 ? turn.hlc() : wanted;
+    }
+    wanted = Math.max(wanted, call.readAt);
+    long writtenAbove = Math.max(scene.bound().lowWater(), closed);
+    return Math.min(
+        turn.hlc() - 1, wanted == 0 ? Long.MAX_VALUE : Math.max(wanted - 1, writtenAbove));
   }
 
   /// Returns who keeps `owner` from a lock: holders, those before it in the queue, and an intent.
@@ -208,6 +223,7 @@ final class Writer {
       changes.add(new Change.PutIntent(new Intent(write.key(), txn, at, write.value())));
     }
     List<Key> keys = keys(missing);
+    scene.intents().preparing(txn, keys, at, turn.millis());
     Flights.Landing answer = Flights.Landing.answering(call, new Response.Prepared(at), 0);
     scene
         .flights()
@@ -218,7 +234,8 @@ final class Writer {
             at,
             null,
             (then, applied) -> {
-              if (applied && keys.size() >= MANY_KEYS) {
+              scene.intents().prepared(txn.id(), keys, applied);
+              if (applied && (keys.size() >= MANY_KEYS || scene.intents().isBulk(txn.id()))) {
                 keys.forEach(key -> scene.locks().leaveToIntent(txn.id().owner(), key));
               }
               answer.landed(then, applied);
@@ -418,12 +435,45 @@ final class Writer {
     if (!wait.settled()) {
       return wait;
     }
-    Response changed = reader.unchanged(txn.id(), commit.checks(), at, commit.known());
-    if (changed != null) {
-      return turn.reply(call, changed, Reader.shownBy(changed));
-    }
-    propose(turn, call, txn, made.writes(), commit.answer(), at, List.of());
+    new OnePhaseCommit(call, commit, made.writes(), at).validate(turn);
     return Turn.SETTLED;
+  }
+
+  /// A commit that has its locks and timestamp, and is proposed if its reads are unchanged.
+  private final class OnePhaseCommit implements Validator.Listener {
+    private final Call call;
+    private final Request.CommitOnePhase commit;
+    private final List<Write> writes;
+    private final long at;
+    // 0 unless the validation has outlasted its turn.
+    private long reservation;
+
+    OnePhaseCommit(Call call, Request.CommitOnePhase commit, List<Write> writes, long at) {
+      this.call = call;
+      this.commit = commit;
+      this.writes = writes;
+      this.at = at;
+    }
+
+    void validate(Turn turn) {
+      TxnId txn = commit.txn().id();
+      if (validator.validate(
+          turn, call, new Request.Refresh(txn, commit.checks(), at, commit.known()), this)) {
+        reservation = scene.flights().reserve(keys(writes), at, txn.request());
+      }
+    }
+
+    @Override
+    public void unchanged(Turn turn) {
+      // The proposal takes the reservation's place, and its waiters.
+      scene.flights().land(reservation);
+      propose(turn, call, commit.txn(), writes, commit.answer(), at, List.of());
+    }
+
+    @Override
+    public void failed(Turn turn) {
+      turn.followUp(new Input.Landed(reservation, false));
+    }
   }
 
   /// @param more changes that go along with the writes

@@ -13,10 +13,12 @@
 ///   Intents, records, outcomes and what is resolved are replicated and reach the new term through
 ///   {@link io.halcyon.txn.participant.ShardState}. Calls of the old term are dropped unanswered or
 ///   refused with `NotLeader` (a commit or prepare in flight: ambiguous); coordinators ask again.
-/// - **One thread at a time** calls `step`. Evaluation is synchronous against `ShardState`, which
-///   shows what has been *applied*. Keys with changes in flight are tracked in the participant:
-///   what needs them waits inside until `Landed`. So the shell never defers anything, and may put
-///   any number of proposals into one entry.
+/// - **One thread at a time** calls `step`. Evaluation reads `ShardState`, which shows what has
+///   been *applied*. Keys with changes in flight are tracked in the participant: what needs them
+///   waits inside until `Landed`. So the shell never defers anything, and may put any number of
+///   proposals into one entry.
+/// - **No disk reads in `step`.** The shell lets `ShardState` answer from memory only. What misses,
+///   or is long, comes out as `Effect.Read`, which the shell runs on a snapshot on another thread.
 /// - **Before** `Asked`: ownership (R1), the lease, and merging the sender's HLC into the clock.
 /// - **Propose**: append with B from `LogBound.next(latest, …)`, in an entry evaluated in this
 ///   term; on a change of term it must not apply (S2). `Landed(true)` only after the changes are in

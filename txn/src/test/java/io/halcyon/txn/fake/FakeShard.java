@@ -1,6 +1,7 @@
 package io.halcyon.txn.fake;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
@@ -168,6 +169,14 @@ public final class FakeShard {
           answers.put(reply.call(), reply.response());
           shown.put(reply.call(), reply.shown());
           unread.add(reply.call());
+        }
+        case Effect.Read(var read) -> {
+          try {
+            read.run(state);
+          } catch (HalcyonException e) {
+            read.fail(e);
+          }
+          step(new Input.ReadDone(read));
         }
         case Effect.Drop _ -> {}
         case Effect.Refuse refuse -> refusals.put(refuse.call(), refuse.failure());

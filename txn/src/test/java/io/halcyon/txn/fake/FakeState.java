@@ -65,10 +65,25 @@ public final class FakeState implements ShardState {
   }
 
   @Override
-  public boolean changed(Span span, long after, long upTo) {
-    return versions.entrySet().stream()
-        .filter(entry -> span.contains(entry.getKey()))
-        .anyMatch(entry -> !entry.getValue().subMap(after, false, upTo, true).isEmpty());
+  public Changes changed(Span span, long after, long upTo, int keysMax) {
+    int examined = 0;
+    for (var entry : versions.entrySet()) {
+      Key key = entry.getKey();
+      if (span.contains(key)) {
+        if (examined++ == keysMax) {
+          return new Changes(false, new Span(key, span.end()));
+        }
+        if (!entry.getValue().subMap(after, false, upTo, true).isEmpty()) {
+          return new Changes(true, null);
+        }
+      }
+    }
+    return new Changes(false, null);
+  }
+
+  @Override
+  public Version newest(Key key) {
+    return at(key, Long.MAX_VALUE);
   }
 
   @Override

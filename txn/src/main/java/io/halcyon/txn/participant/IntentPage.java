@@ -1,0 +1,45 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The first intents of a span.
+///
+/// @param resume the key of the next intent; null if there is none
+record IntentPage(List<Intent> intents, @Nullable Key resume) {
+  private static final long BYTES_MAX = 512 << 10;
+
+  /// What an intent takes besides its keys and its value, about.
+  private static final int OVERHEAD_BYTES = 64;
+
+  static IntentPage read(ShardState state, Span span, int keysMax) {
+    List<Intent> intents = new ArrayList<>();
+    long bytes = 0;
+    for (Iterator<Intent> all = state.intents(span, false).iterator(); all.hasNext(); ) {
+      Intent intent = all.next();
+      if (intents.size() == keysMax || bytes >= BYTES_MAX) {
+        return new IntentPage(intents, intent.key());
+      }
+      intents.add(intent);
+      bytes += bytes(intent);
+    }
+    return new IntentPage(intents, null);
+  }
+
+  static long bytes(Intent intent) {
+    Value value = intent.value();
+    return bytesOfKeys(intent) + (value == null ? 0 : value.bytes().length);
+  }
+
+  static long bytesOfKeys(Intent intent) {
+    return (long) OVERHEAD_BYTES
+        + intent.key().bytes().length
+        + intent.txn().anchor().bytes().length;
+  }
+}

@@ -1,0 +1,111 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+
+/// Works through stored intents in the background, one page at a time so that calls come in
+/// between. It first indexes those of earlier terms. Then it resolves those of each bulk
+/// transaction whose outcome is known; its position belongs to no call, so no timeout resets it.
+final class IntentPager {
+  private final Scene scene;
+  private final IntentIndex index;
+  private final Resolver resolver;
+  private final int pageKeys;
+  private boolean begun;
+  private boolean running;
+  private boolean stalled;
+  private long pages;
+
+  IntentPager(Scene scene, Resolver resolver) {
+    this.scene = scene;
+    this.index = scene.intents();
+    this.resolver = resolver;
+    this.pageKeys = scene.state().limits().pageKeys();
+  }
+
+  /// Indexes the first page in the term's first turn if it is in memory; mostly that is all.
+  void begin(Turn turn) {
+    if (begun) {
+      return;
+    }
+    begun = true;
+    try {
+      IntentPage page =
+          IntentPage.read(
+              scene.state().stored(), Objects.requireNonNull(index.unscanned()), pageKeys);
+      index.scanned(page.intents(), page.resume(), turn.millis());
+    } catch (WouldBlockException _) {
+      advance(turn);
+    }
+  }
+
+  /// Takes note that what kept the last page from making progress may be over.
+  void wake() {
+    stalled = false;
+  }
+
+  /// Starts the next page, unless one is under way.
+  void advance(Turn turn) {
+    if (running || stalled) {
+      return;
+    }
+    Span unscanned = index.unscanned();
+    if (unscanned != null) {
+      read(
+          turn,
+          unscanned,
+          (later, page) -> {
+            running = false;
+            index.scanned(page.intents(), page.resume(), later.millis());
+          });
+      return;
+    }
+    List<IntentIndex.Entry> due = Lists.filter(index.resolving(), entry -> entry.preparing == 0);
+    if (!due.isEmpty()) {
+      IntentIndex.Entry entry = due.get((int) (pages++ % due.size()));
+      long added = entry.added;
+      read(turn, entry.spans.first(), (later, page) -> resolve(later, entry, added, page));
+    }
+  }
+
+  private void read(Turn turn, Span span, BiConsumer<Turn, IntentPage> then) {
+    running = true;
+    index.watch();
+    AsyncRead.start(
+        turn,
+        state -> IntentPage.read(state, span, pageKeys),
+        (later, page) ->
+            then.accept(later, new IntentPage(index.stillThere(page.intents()), page.resume())));
+  }
+
+  /// @param added the entry's count before the page was read; if it grows, the page may lack
+  ///   intents
+  private void resolve(Turn turn, IntentIndex.Entry entry, long added, IntentPage page) {
+    List<Intent> own =
+        Lists.filter(page.intents(), intent -> intent.txn().id().equals(entry.txn.id()));
+    List<Intent> free = new ArrayList<>();
+    List<Intent> busy = new ArrayList<>();
+    own.forEach(intent -> (scene.flights().busy(intent.key()) ? busy : free).add(intent));
+    // What another call is resolving may yet fail to be applied.
+    Key resume = busy.isEmpty() ? page.resume() : busy.getFirst().key();
+    Flights.Landing done =
+        (_, applied) -> {
+          running = false;
+          stalled = !applied || (free.isEmpty() && !busy.isEmpty());
+          if (applied && entry.added == added) {
+            index.swept(entry, resume);
+          }
+        };
+    if (free.isEmpty()) {
+      done.landed(turn, true);
+    } else {
+      resolver.resolvePage(turn, entry.txn, Objects.requireNonNull(entry.outcome), free, done);
+    }
+  }
+}

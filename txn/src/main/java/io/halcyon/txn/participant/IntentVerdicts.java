@@ -1,0 +1,91 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what the intents that one read meets mean at its timestamp, and collects those whose
+/// transactions must be pushed first. Used by one thread.
+final class IntentVerdicts {
+  /// Obstacles beyond so many bytes are met when the read is repeated.
+  private static final long OBSTACLE_BYTES_MAX = 256 << 10;
+
+  /// A transaction whose record lies in this shard, and the keys on which it was met.
+  record Decided(TxnOutcome outcome, List<Key> keys) {}
+
+  private final ShardState state;
+  private final @Nullable TxnId own;
+  private final long readAt;
+  private final List<Verdict> known;
+  private final Map<TxnId, @Nullable Verdict> verdicts = new HashMap<>();
+  private final Map<TxnRef, Decided> decidedHere = new LinkedHashMap<>();
+  private final List<Response.Obstacle> obstacles = new ArrayList<>();
+  private long obstacleBytes;
+
+  /// @param known of several verdicts on a transaction the last counts
+  IntentVerdicts(ShardState state, @Nullable TxnId own, long readAt, List<Verdict> known) {
+    this.state = state;
+    this.own = own;
+    this.readAt = readAt;
+    this.known = known;
+  }
+
+  static Verdict verdict(TxnId txn, TxnOutcome outcome) {
+    return switch (outcome) {
+      case TxnOutcome.Committed committed -> new Verdict.Committed(txn, committed.at());
+      case TxnOutcome.Aborted _ -> new Verdict.Aborted(txn);
+    };
+  }
+
+  /// Returns an intent's commit timestamp if the read sees it; 0 if not, or if it is an obstacle.
+  long visibleAt(Intent intent) {
+    TxnId txn = intent.txn().id();
+    if (txn.equals(own) || intent.preparedAt() > readAt) {
+      return 0;
+    }
+    if (!verdicts.containsKey(txn)) {
+      verdicts.put(txn, lookUp(intent.txn()));
+    }
+    Decided decided = decidedHere.get(intent.txn());
+    if (decided != null) {
+      decided.keys().add(intent.key());
+    }
+    Verdict verdict = verdicts.get(txn);
+    if (verdict == null && obstacleBytes <= OBSTACLE_BYTES_MAX) {
+      obstacleBytes += IntentPage.bytesOfKeys(intent);
+      obstacles.add(new Response.Obstacle(intent.txn(), intent.key()));
+    }
+    return verdict instanceof Verdict.Committed(_, long at) && at <= readAt ? at : 0;
+  }
+
+  private @Nullable Verdict lookUp(TxnRef txn) {
+    TxnOutcome local = state.record(txn);
+    if (local != null) {
+      decidedHere.put(txn, new Decided(local, new ArrayList<>()));
+      return verdict(txn.id(), local);
+    }
+    for (Verdict verdict : known.reversed()) {
+      if (verdict.txn().equals(txn.id())) {
+        return verdict instanceof Verdict.Above above && above.pushedTo() < readAt ? null : verdict;
+      }
+    }
+    return null;
+  }
+
+  Map<TxnRef, Decided> decidedHere() {
+    return decidedHere;
+  }
+
+  /// Returns null if there was no obstacle.
+  Response.@Nullable Blocked blocked() {
+    return obstacles.isEmpty() ? null : new Response.Blocked(readAt, obstacles);
+  }
+}

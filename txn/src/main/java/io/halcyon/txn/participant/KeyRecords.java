@@ -1,0 +1,82 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
+import org.jspecify.annotations.Nullable;
+
+/// What the evaluation of one request needs to know of a key.
+///
+/// @param intent without its value, unless the request resolves it
+/// @param resolved how the request's own attempt has ended on the key
+/// @param after `Long.MAX_VALUE` if the versions were not read
+/// @param lastWrite see {@link ShardState#lastWriteAfter}
+/// @param newest null if it was not kept
+record KeyRecords(
+    @Nullable Intent intent,
+    @Nullable TxnOutcome resolved,
+    long after,
+    long lastWrite,
+    @Nullable Version newest) {
+  /// What to read of a key.
+  ///
+  /// @param after the least timestamp for which later writes are looked up
+  record Wanted(Key key, boolean mayHaveIntent, long after, boolean value) {}
+
+  /// @param keepValue false if too many bytes are kept already
+  static KeyRecords read(ShardState state, Request request, Wanted wanted, boolean keepValue) {
+    Key key = wanted.key();
+    Intent stored = wanted.mayHaveIntent() ? state.intent(key) : null;
+    Intent intent =
+        stored == null ? null : new Intent(key, stored.txn(), stored.preparedAt(), null);
+    if (request instanceof Request.Resolve resolve) {
+      TxnId txn = resolve.txn().id();
+      return stored != null && stored.txn().id().equals(txn)
+          ? withoutVersions(stored, null)
+          : withoutVersions(intent, state.resolved(txn, key));
+    }
+    TxnOutcome resolved =
+        request instanceof Request.Prepare prepare ? state.resolved(prepare.txn().id(), key) : null;
+    try {
+      long lastWrite = state.lastWriteAfter(key, wanted.after());
+      Version newest = wanted.value() && keepValue ? state.newest(key) : null;
+      return new KeyRecords(intent, resolved, wanted.after(), lastWrite, newest);
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.OutOfRange) {
+        // The evaluation is refused likewise, unless it ends before it asks.
+        return withoutVersions(intent, resolved);
+      }
+      throw e;
+    }
+  }
+
+  private static KeyRecords withoutVersions(
+      @Nullable Intent intent, @Nullable TxnOutcome resolved) {
+    return new KeyRecords(intent, resolved, Long.MAX_VALUE, 0, null);
+  }
+
+  /// Returns the version at `readAt`; null if these records do not tell.
+  @Nullable Version at(long readAt) {
+    long unchangedFrom = Math.max(after, lastWrite);
+    if (newest == null || readAt < unchangedFrom) {
+      return null;
+    }
+    Value value = newest.value();
+    boolean gone =
+        value == null
+            || (value.expiresAtMillis() != 0
+                && value.expiresAtMillis() <= HlcTimestamp.millisOf(readAt));
+    return gone ? new Version(Math.min(newest.timestamp(), unchangedFrom), null) : newest;
+  }
+
+  int valueBytes() {
+    Value value = newest == null ? null : newest.value();
+    return value == null ? 0 : value.bytes().length;
+  }
+}

@@ -1,0 +1,17 @@
+package io.halcyon.txn.participant;
+
+/// How much a participant does at once.
+///
+/// @param inlineKeys a call with more keys, spans or checks reads the state asynchronously
+/// @param pageKeys keys in a page of validation or resolution
+/// @param indexedKeys a transaction with more intents is tracked by key spans only
+public record PageLimits(int inlineKeys, int pageKeys, int indexedKeys) {
+  public static final PageLimits DEFAULT = new PageLimits(256, 2048, 2048);
+
+  public PageLimits {
+    if (inlineKeys < 1 || pageKeys < 1 || indexedKeys < 0) {
+      throw new IllegalArgumentException(
+          "inlineKeys and pageKeys must be positive, indexedKeys not negative");
+    }
+  }
+}

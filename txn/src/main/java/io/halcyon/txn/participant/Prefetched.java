@@ -1,0 +1,142 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.RequestOutcome;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The records that were read for one call outside the turn. The call keeps them, so it makes
+/// progress whatever the store's caches evict. A change that lands invalidates what it touches,
+/// also while that is still being read.
+final class Prefetched {
+  /// Values beyond so many bytes are read again in the turn.
+  private static final long VALUE_BYTES_MAX = 16 << 20;
+
+  /// The transaction record of an attempt, and the outcome of its request.
+  record Decision(TxnRef txn, @Nullable TxnOutcome record, @Nullable RequestOutcome outcome) {}
+
+  private record Fetched(Map<Key, KeyRecords> keys, @Nullable Decision decision) {}
+
+  /// Finds the prefetches that a landing invalidates.
+  static final class Registry {
+    private final Map<Key, Set<Prefetched>> byKey = new HashMap<>();
+    private final Map<RequestId, Set<Prefetched>> byRequest = new HashMap<>();
+
+    void landed(Flights.Flight flight) {
+      if (byKey.isEmpty() && byRequest.isEmpty()) {
+        return;
+      }
+      for (Key key : flight.keys()) {
+        for (Prefetched stale : byKey.getOrDefault(key, Set.of())) {
+          stale.keys.remove(key);
+          stale.changedKeys.add(key);
+        }
+      }
+      for (Prefetched stale : byRequest.getOrDefault(flight.decision(), Set.of())) {
+        stale.decision = null;
+        stale.decisionChanged = true;
+      }
+    }
+  }
+
+  private final Registry registry;
+  private final Request request;
+  private final List<Key> footprint;
+  private final @Nullable TxnRef txn;
+  private final Map<Key, KeyRecords> keys = new HashMap<>();
+  private @Nullable Decision decision;
+  // Since the last fetch began.
+  private final Set<Key> changedKeys = new HashSet<>();
+  private boolean decisionChanged;
+
+  Prefetched(Registry registry, Request request) {
+    this.registry = registry;
+    this.request = request;
+    this.footprint = Footprint.keysOf(request);
+    this.txn = Footprint.decisionOf(request);
+    footprint.forEach(key -> register(registry.byKey, key));
+    if (txn != null) {
+      register(registry.byRequest, txn.id().request());
+    }
+  }
+
+  void close() {
+    footprint.forEach(key -> unregister(registry.byKey, key));
+    if (txn != null) {
+      unregister(registry.byRequest, txn.id().request());
+    }
+  }
+
+  private <K> void register(Map<K, Set<Prefetched>> watchers, K name) {
+    watchers.computeIfAbsent(name, _ -> HashSet.newHashSet(1)).add(this);
+  }
+
+  private <K> void unregister(Map<K, Set<Prefetched>> watchers, K name) {
+    watchers.computeIfPresent(name, (_, all) -> all.remove(this) && all.isEmpty() ? null : all);
+  }
+
+  @Nullable KeyRecords of(Key key) {
+    return keys.get(key);
+  }
+
+  @Nullable Decision decision() {
+    return decision;
+  }
+
+  boolean isComplete() {
+    return (txn == null || decision != null) && keys.keySet().containsAll(footprint);
+  }
+
+  /// Reads what is missing.
+  ///
+  /// @param after below every timestamp at which the call may write, and not above one it locks at
+  void fetch(Turn turn, IntentIndex intents, long after, Consumer<Turn> then) {
+    List<Write> writes = Footprint.writesOf(request);
+    List<KeyRecords.Wanted> missing = new ArrayList<>();
+    for (int i = 0; i < footprint.size(); i++) {
+      Key key = footprint.get(i);
+      if (!keys.containsKey(key)) {
+        long basis = writes.isEmpty() ? Write.BLIND : writes.get(i).basis();
+        long from = basis == Write.BLIND ? after : Math.min(after, basis);
+        boolean value = writes.isEmpty() || writes.get(i).kind() != Write.Kind.PUT;
+        missing.add(new KeyRecords.Wanted(key, intents.mayHold(key), from, value));
+      }
+    }
+    changedKeys.clear();
+    decisionChanged = false;
+    AsyncRead.start(
+        turn,
+        state -> read(state, missing),
+        (later, fetched) -> {
+          keys.putAll(fetched.keys());
+          changedKeys.forEach(keys::remove);
+          decision = decisionChanged ? null : fetched.decision();
+          then.accept(later);
+        });
+  }
+
+  private Fetched read(ShardState state, List<KeyRecords.Wanted> missing) {
+    Map<Key, KeyRecords> found = HashMap.newHashMap(missing.size());
+    long bytes = 0;
+    for (KeyRecords.Wanted wanted : missing) {
+      KeyRecords records = KeyRecords.read(state, request, wanted, bytes < VALUE_BYTES_MAX);
+      bytes += records.valueBytes();
+      found.put(wanted.key(), records);
+    }
+    return new Fetched(
+        found,
+        txn == null
+            ? null
+            : new Decision(txn, state.record(txn), state.outcome(txn.id().request())));
+  }
+}
