@@ -13,7 +13,7 @@ final class DdlCost {
   private static final Report.Target FLAT = new Report.Target("<= 1.5", 0, 1.5);
 
   private static final int ELSEWHERE_MILLIS_MAX = 500;
-  private static final int WARM_UP_CYCLES = 60;
+  private static final int WARM_UP_CYCLES = 40;
   private static final int CYCLES = 21;
   private static final int TABLES_PER_COMMIT = 250;
   private static final String QUERY_CANCELED = "57014";
@@ -56,7 +56,7 @@ final class DdlCost {
   }
 
   /// Commits migrations of ascending sizes, while DDL runs in another database.
-  void migrations(List<Integer> sizes) throws SQLException {
+  void migrations(List<Integer> sizes) throws SQLException, InterruptedException {
     double firstMillis = migration(sizes.getFirst());
     for (int size : sizes.subList(1, sizes.size())) {
       report.figure(
@@ -69,7 +69,7 @@ final class DdlCost {
     }
   }
 
-  private double migration(int objects) throws SQLException {
+  private double migration(int objects) throws SQLException, InterruptedException {
     String name = "migration of " + objects + " objects";
     double millis;
     try (Sql admin = cluster.sql();
@@ -97,7 +97,9 @@ final class DdlCost {
               List.of((objects + 1L) / 2));
           report.figure(name + ": COMMIT", millis, "ms", "");
           report.latency(
-              name + ": longest DDL in another database", probe.take(), ELSEWHERE_MILLIS_MAX);
+              name + ": longest DDL in another database",
+              probe.takeAfterNextSuccess(),
+              ELSEWHERE_MILLIS_MAX);
         }
       }
       admin.execute("DROP DATABASE migrated WITH (FORCE)");

@@ -51,7 +51,7 @@ final class LargeTransactions {
     }
   }
 
-  void onHalcyon(Cluster cluster, long rows) throws SQLException {
+  void onHalcyon(Cluster cluster, long rows) throws SQLException, InterruptedException {
     try (Sql sql = cluster.sql();
         Sql bystander = cluster.sql()) {
       sql.execute("CREATE TABLE IF NOT EXISTS bystander (id int PRIMARY KEY, n bigint)");
@@ -74,7 +74,7 @@ final class LargeTransactions {
         for (Dml dml : statements) {
           probe.take();
           Timing timing = table.run(dml);
-          print(new Case(dml, rows), timing, probe.take());
+          print(new Case(dml, rows), timing, probe.takeAfterNextSuccess());
         }
       }
     }

@@ -98,6 +98,18 @@ final class LatencyProbe implements AutoCloseable {
     return taken;
   }
 
+  /// As {@link #take}, after waiting for the operation in progress, so that its whole latency
+  /// counts.
+  Window takeAfterNextSuccess() throws InterruptedException {
+    long before = completed();
+    Waits.until(() -> completed() > before, Waits.PATIENCE);
+    return take();
+  }
+
+  private synchronized long completed() {
+    return window.completed();
+  }
+
   /// Does not wait for the operation in progress, which ends when its connection is closed.
   @Override
   public void close() {
