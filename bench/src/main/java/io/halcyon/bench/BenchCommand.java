@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.isolation.IsolationCommand;
+import io.halcyon.bench.tpcc.TpccCommand;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       KvCommand.class,
       TransferCommand.class,
+      TpccCommand.class,
       IsolationCommand.class,
       RawCommand.class,
       TlsCommand.class,
