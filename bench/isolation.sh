@@ -9,12 +9,16 @@
 #   bench/isolation.sh --parts large --rows 100000,300000 --statements delete
 #   HALCYON=/opt/halcyon/bin/halcyon bench/isolation.sh    # measures another build
 #
-# Environment: HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres").
+# Environment: HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"), TIMESTAMP_LEASE (200ms: the
+# node.liveness.timestamp-lease of a second run of the part leader; empty for none, as an older build needs).
 # Cutting a node off needs root, iproute2 and iptables. The default sizes need about 24 GB of memory.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export BENCH_WORK=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 options=(--launcher "${HALCYON:-$here/../halcyon}" --work "$BENCH_WORK")
+
+lease=${TIMESTAMP_LEASE-200ms}
+[[ -z $lease || $* == *--leader-set* ]] || options+=(--leader-set "node.liveness.timestamp-lease=$lease")
 
 needs_postgres() {
   [[ ${SYSTEMS:-postgres} == *postgres* && $* != *--help* && $* != *--postgres* ]] &&
