@@ -1,9 +1,11 @@
 package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.txn.lock.LockHandover;
 import io.halcyon.txn.movement.Tenure;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Value;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +36,17 @@ record LogEntry(long term, Payload payload) {
     }
 
     /// Changes what a shard owns, or whose keys it takes in.
-    record Ruled(Tenure tenure, Set<Key> owned, long forgetBefore) implements Effect {
+    ///
+    /// @param locks a page with the locks of the keys that arrive
+    record Ruled(Tenure tenure, Set<Key> owned, long forgetBefore, @Nullable Value locks)
+        implements Effect {
       public Ruled {
         owned = Set.copyOf(owned);
       }
     }
+
+    /// Stores or removes saved locks.
+    record Locks(LockHandover.Write write) implements Effect {}
 
     /// Sets all that belongs to moving keys, as it is in another shard.
     record Taken(TxnState.Part part) implements Effect {}

@@ -52,7 +52,12 @@ final class SystemReplica implements RaftMember.Listener {
       return;
     }
     switch (entry.payload().effect()) {
-      case Effect.Nothing _, Effect.Write _, Effect.Changes _, Effect.Ruled _, Effect.Taken _ -> {}
+      case Effect.Nothing _,
+          Effect.Write _,
+          Effect.Changes _,
+          Effect.Ruled _,
+          Effect.Taken _,
+          Effect.Locks _ -> {}
       case Effect.Register register -> register(register.member());
       case Effect.Activate activate -> activate(activate.member());
       case Effect.DeclareDown down -> down.members().forEach(this::down);

@@ -75,7 +75,7 @@ final class TxnMover {
     private final Movement movement;
     private final Strand alive;
     private @Nullable NodeId source;
-    private Terms terms = new Terms(0, 0);
+    private Terms terms = new Terms(0, 0, null);
     private int steps;
 
     Run(TxnRing.Move move, Movement movement, Strand alive) {
@@ -243,7 +243,10 @@ final class TxnMover {
                           if (once.first()) {
                             // The source goes on forgetting when it has given the keys up.
                             terms =
-                                new Terms(terms.bound(), Math.max(terms.forgottenBefore(), mark));
+                                new Terms(
+                                    terms.bound(),
+                                    Math.max(terms.forgottenBefore(), mark),
+                                    terms.locks());
                             take(
                                 session,
                                 part,

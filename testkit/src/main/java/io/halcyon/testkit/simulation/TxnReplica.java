@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ final class TxnReplica implements RaftMember.Listener {
   private final BoundSeam bound;
   private final TxnState state;
   private final TxnTenancy tenancy;
+  private final TxnHandover handover;
   private @Nullable Leading leading;
   // The kind of request that is being evaluated, for the clauses that concern only one kind.
   private @Nullable Request evaluating;
@@ -72,6 +74,7 @@ final class TxnReplica implements RaftMember.Listener {
     this.bound = new BoundSeam(world);
     this.state = new TxnState(scene, scene.first().keysOf(raft.shard()));
     this.tenancy = new TxnTenancy(scene, node, raft, this);
+    this.handover = new TxnHandover(world, scene, node, raft, this);
     node.every(scene.participants().tickMillis(), () -> step(new Input.Tick(), null));
   }
 
@@ -92,6 +95,8 @@ final class TxnReplica implements RaftMember.Listener {
       moved = tenancy.applied(ruled);
     } else if (entry.payload().effect() instanceof LogEntry.Effect.Taken taken) {
       state.take(taken.part());
+    } else if (entry.payload().effect() instanceof LogEntry.Effect.Locks locks) {
+      handover.applied(locks.write());
     }
     bound.applied(entry.term(), entry.payload().bound());
     Leading now = leading;
@@ -102,16 +107,38 @@ final class TxnReplica implements RaftMember.Listener {
       beginAgain(now);
     }
     if (now.participant == null && bound.readyIn(now.term)) {
-      now.participant =
-          new Participant(
-              scene.participants(),
-              new Bound(now.term, now.raised),
-              state,
-              cache(now),
-              TxnProgram::patched,
-              LockTable.seeded(scene.nextGrantSeed()));
+      if (scene.handingOver()) {
+        handover.restore(now.term);
+      } else {
+        begin(now, LockTable.seeded(scene.nextGrantSeed()));
+      }
     }
     node.later(() -> step(new Input.BoundMoved(), null));
+  }
+
+  private void begin(Leading now, LockTable locks) {
+    now.participant =
+        new Participant(
+            scene.participants(),
+            new Bound(now.term, now.raised),
+            state,
+            cache(now),
+            TxnProgram::patched,
+            locks);
+  }
+
+  /// Ends the participant for a planned change of leader.
+  void stopServing() {
+    beginAgain(Objects.requireNonNull(leading));
+  }
+
+  /// Begins a participant after a handover.
+  void serve(LockTable locks) {
+    begin(Objects.requireNonNull(leading), locks);
+  }
+
+  TxnHandover handover() {
+    return handover;
   }
 
   /// What the shard owns has changed: as in a new term, whoever waits is refused, and everything up
@@ -121,6 +148,7 @@ final class TxnReplica implements RaftMember.Listener {
     now.calls.clear();
     now.deferred.clear();
     now.participant = null;
+    handover.stopped();
     now.raised = node.hlc().tick();
     waiting.forEach(call -> call.reply.accept(null));
   }
@@ -195,6 +223,7 @@ final class TxnReplica implements RaftMember.Listener {
   @Override
   public void leaderReady(long term) {
     bound.elected(term);
+    handover.termEnds();
     tenancy.termEnds();
     leading = new Leading(term);
     raft.propose(renewal(term, 0), null);
@@ -203,6 +232,7 @@ final class TxnReplica implements RaftMember.Listener {
   @Override
   public void leadershipLost() {
     bound.lostLeadership();
+    handover.termEnds();
     tenancy.termEnds();
     leading = null;
   }

@@ -30,6 +30,8 @@ final class TxnScene {
   private boolean spilling;
   private boolean inserting;
   private boolean locking;
+  private boolean handingOver;
+  private final TxnLockChain lockChain = new TxnLockChain();
   private long participantsMade;
   private boolean calm;
   private long calmNanos;
@@ -128,6 +130,23 @@ final class TxnScene {
 
   boolean locking() {
     return locking;
+  }
+
+  /// From now on leaders change by plan, too, and locks are handed over.
+  void handOver() {
+    handingOver = true;
+  }
+
+  boolean handingOver() {
+    return handingOver;
+  }
+
+  boolean plansLeaderChange() {
+    return !calm && world.scheduler().chance(0.03);
+  }
+
+  TxnLockChain lockChain() {
+    return lockChain;
   }
 
   /// Returns a seed for grant numbers that is far from all before, and in no order with them.

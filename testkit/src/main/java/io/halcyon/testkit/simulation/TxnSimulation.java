@@ -167,6 +167,13 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, manner, tracing);
   }
 
+  /// Runs one seed in which locks are handed over at planned leader changes; with every second,
+  /// keys move and take their locks along.
+  public static Result runHandingOver(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner = TxnScene::lock;
+    return run(seed, weakenings, seed % 2 == 0, manner.andThen(TxnScene::handOver), tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();

@@ -2,6 +2,7 @@ package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.testkit.simulation.LogEntry.Effect;
+import io.halcyon.txn.lock.LockHandover;
 import io.halcyon.txn.movement.Session;
 import io.halcyon.txn.movement.Tenure;
 import io.halcyon.txn.participant.Request;
@@ -9,6 +10,7 @@ import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.Collection;
 import java.util.List;
@@ -41,6 +43,7 @@ final class TxnTenancy {
   private Tenure tenure = new Tenure(1, Session.NONE, false);
   private @Nullable Asked asked;
   private boolean proposed;
+  private @Nullable Value departed;
 
   TxnTenancy(TxnScene scene, NodeProcess node, RaftMember raft, TxnReplica replica) {
     this.scene = scene;
@@ -73,6 +76,9 @@ final class TxnTenancy {
     tenure = ruled.tenure();
     boolean changed = !state().owned().equals(ruled.owned());
     state().owns(ruled.owned());
+    if (ruled.locks() != null) {
+      replica.handover().applied(new LockHandover.Save(0, ruled.locks()));
+    }
     if (ruled.forgetBefore() > 0) {
       state().apply(new Change.ForgetBefore(ruled.forgetBefore()));
     }
@@ -164,25 +170,26 @@ final class TxnTenancy {
             return new Effect.Nothing();
           }
           return tenure.mayAdmit(session, false)
-              ? ruled(tenure.admitted(session), state().owned(), 0)
+              ? ruled(tenure.admitted(session), state().owned())
               : null;
         },
         reply);
   }
 
-  private static Effect ruled(Tenure next, Set<Key> owned, long forgetBefore) {
-    return new Effect.Ruled(next, owned, forgetBefore);
+  private static Effect ruled(Tenure next, Set<Key> owned) {
+    return new Effect.Ruled(next, owned, 0, null);
   }
 
   /// Has the shard own what a ring gives it.
   void own(TxnRing.Version ring, ShardId shard, Consumer<Boolean> reply) {
     ask(
         () -> {
+          departed = replica.handover().departing(ring.keysOf(shard));
           if (tenure.epoch() == ring.epoch()) {
             return new Effect.Nothing();
           }
           return tenure.mayOwn(ring.epoch())
-              ? ruled(tenure.owning(ring.epoch()), ring.keysOf(shard), 0)
+              ? ruled(tenure.owning(ring.epoch()), ring.keysOf(shard))
               : null;
         },
         reply);
@@ -203,7 +210,8 @@ final class TxnTenancy {
             return new Effect.Nothing();
           }
           return mayWrite(session) && tenure.mayOwn(ring.epoch())
-              ? ruled(tenure.owning(ring.epoch()), ring.keysOf(shard), mark)
+              ? new Effect.Ruled(
+                  tenure.owning(ring.epoch()), ring.keysOf(shard), mark, terms.locks())
               : null;
         },
         reply);
@@ -233,9 +241,9 @@ final class TxnTenancy {
   }
 
   /// What the source says when it has given keys up.
-  record Terms(long bound, long forgottenBefore) {}
+  record Terms(long bound, long forgottenBefore, @Nullable Value locks) {}
 
   Terms terms() {
-    return new Terms(raft.appliedBound(Long.MAX_VALUE), state().mark());
+    return new Terms(raft.appliedBound(Long.MAX_VALUE), state().mark(), departed);
   }
 }

@@ -73,6 +73,14 @@ public enum TxnWeakening {
   INSERT_OVERWRITES,
   /// A patch is written as it is, whatever is there.
   PATCH_OVERWRITES,
+  /// H1: a leader goes on granting and releasing locks while it saves them.
+  HANDOVER_WHILE_SERVING,
+  /// H2: a leader serves without having removed the saved locks.
+  HANDOVER_LEAVES_PAGES,
+  /// H3: a shard keeps the locks of keys that it has given up.
+  HANDOVER_OF_KEYS_GIVEN_UP,
+  /// Leadership is transferred before all locks are saved.
+  HANDOVER_AFTER_TRANSFER,
   /// A commit does not verify that the locks of what it writes are still held.
   WRITTEN_LOCKS_NOT_VERIFIED,
   /// A commit does not verify its other locks, but only that their values are unchanged.
@@ -113,6 +121,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns the four lock modes, or the verification of locks.
   public boolean ofLockModes() {
     return compareTo(WRITTEN_LOCKS_NOT_VERIFIED) >= 0 && compareTo(KEY_SHARE_NOT_PINNED) <= 0;
+  }
+
+  /// Returns whether it concerns the handover of locks.
+  public boolean ofHandover() {
+    return compareTo(HANDOVER_WHILE_SERVING) >= 0 && compareTo(HANDOVER_AFTER_TRANSFER) <= 0;
   }
 
   /// Returns whether it concerns keys that move between shards.

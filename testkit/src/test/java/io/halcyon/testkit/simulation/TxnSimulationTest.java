@@ -126,6 +126,15 @@ class TxnSimulationTest {
     }
   }
 
+  @Test
+  void aHandoverNeitherRevivesNorDropsALock() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runHandingOver(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHandingOver(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
   private static String end(TxnSimulation.Result result) {
     return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
   }

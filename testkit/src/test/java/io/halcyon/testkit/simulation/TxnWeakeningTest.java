@@ -40,6 +40,9 @@ class TxnWeakeningTest {
 
   private static TxnSimulation.Result run(long seed, TxnWeakening weakening) {
     Set<TxnWeakening> weakenings = EnumSet.of(weakening);
+    if (weakening.ofHandover()) {
+      return TxnSimulation.runHandingOver(seed, weakenings, false);
+    }
     if (weakening.ofLockModes()) {
       return TxnSimulation.runLocking(seed, weakenings, false);
     }
