@@ -1,6 +1,7 @@
 package io.halcyon.router.history;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.HistoryHold;
@@ -13,7 +14,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this router's hold in the cluster's state at or below its oldest read.
+/// Keeps this router's hold in the cluster's state at or below its oldest read and the request of
+/// its oldest long transaction.
 ///
 /// Every change of that state is sent to all processes. So a hold is lowered at once, but raised
 /// and ended only when it is renewed. It is left behind when the router ends: backups and feeds go
@@ -75,24 +77,30 @@ public final class HistoryKeeper implements AutoCloseable {
   /// Goes by what the cluster has, not by what it was told: an order that seemed lost may take
   /// effect after a later one.
   void look() {
-    long wanted = reads.oldest().orElse(0);
-    long held =
+    long request = reads.oldestRequest().orElse(0);
+    // A hold without a timestamp would be released.
+    long wanted = reads.oldest().orElse(HlcTimestamp.packMillis(request));
+    HistoryHold held =
         state.get().getHoldsList().stream()
             .filter(hold -> hold.getId() == own.getId())
-            .mapToLong(HistoryHold::getTimestamp)
             .findAny()
-            .orElse(0);
+            .orElse(HistoryHold.getDefaultInstance());
     long now = clock.monotonicNanos();
     long renewal = Math.min(RENEW_NANOS_MAX, AGES_PER_RENEWAL * reads.age().toNanos());
-    boolean lacking = wanted != 0 && (held == 0 || wanted < held);
-    if (lacking || (held != 0 && now - toldNanos >= renewal)) {
-      tell(wanted, now);
+    boolean lacking = lacks(held.getTimestamp(), wanted) || lacks(held.getRequestMillis(), request);
+    if (lacking || (held.getTimestamp() != 0 && now - toldNanos >= renewal)) {
+      tell(wanted, request, now);
     }
   }
 
-  private void tell(long timestamp, long now) {
+  private static boolean lacks(long held, long wanted) {
+    return wanted != 0 && (held == 0 || wanted < held);
+  }
+
+  private void tell(long timestamp, long requestMillis, long now) {
     try {
-      cluster.accept(own.toBuilder().setTimestamp(timestamp).build());
+      cluster.accept(
+          own.toBuilder().setTimestamp(timestamp).setRequestMillis(requestMillis).build());
       toldNanos = now;
       failing = false;
     } catch (HalcyonException e) {

@@ -21,6 +21,9 @@ public final class OldReads {
   /// `age`. Guarded by this object's lock.
   private final TreeMap<Long, Long> leastUntil = new TreeMap<>();
 
+  /// The same for the creation times of requests.
+  private final TreeMap<Long, Long> requestsUntil = new TreeMap<>();
+
   /// @param age from which on a timestamp is old
   public OldReads(PhysicalClock clock, Duration age) {
     this.clock = clock;
@@ -41,6 +44,21 @@ public final class OldReads {
   /// A page was read at a timestamp, and there may be more.
   public void paged(long timestamp) {
     note(timestamp, BETWEEN_PAGES);
+  }
+
+  /// A transaction that may outlive the retry window is open.
+  ///
+  /// @param createdMillis of its request
+  /// @param retryWindow how long after its end a client may ask for the outcome
+  public synchronized void running(long createdMillis, Duration retryWindow) {
+    requestsUntil.merge(
+        period(clock.monotonicNanos() + retryWindow.toNanos()), createdMillis, Math::min);
+  }
+
+  /// Returns when the oldest request was created that shards must remember for this router.
+  public synchronized OptionalLong oldestRequest() {
+    requestsUntil.headMap(period(clock.monotonicNanos())).clear();
+    return requestsUntil.values().stream().mapToLong(Long::longValue).min();
   }
 
   private void note(long timestamp, Duration counts) {

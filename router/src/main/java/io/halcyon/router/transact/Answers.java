@@ -162,7 +162,8 @@ final class Answers {
           over
               ? new Failure.TxnEnded(
                   Failure.EndCause.TIMEOUT,
-                  "the transaction exceeded its maximum lifetime and was rolled back")
+                  "the transaction exceeded its maximum lifetime (at most router.transactions.lifetime, or"
+                      + " read-lifetime if it only read) and was rolled back")
               : new Failure.Invalid(failed.detail());
     };
   }

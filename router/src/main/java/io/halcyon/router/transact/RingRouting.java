@@ -113,6 +113,11 @@ final class RingRouting implements Routing {
   }
 
   @Override
+  public long ringEpoch() {
+    return ofStep.epoch();
+  }
+
+  @Override
   public long version() {
     return ofStatement.epoch();
   }

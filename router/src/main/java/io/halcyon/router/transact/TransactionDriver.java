@@ -257,6 +257,10 @@ final class TransactionDriver {
       contender.tick();
       if (!coordinator.over()) {
         transactions.oldReads().open(coordinator.oldestSnapshot());
+        // A nameless transaction gets a new request when it is engaged.
+        if (coordinator.engaged() || !(nameless || coordinator.aged() || origin.readOnly())) {
+          transactions.protect(this);
+        }
       }
     }
   }

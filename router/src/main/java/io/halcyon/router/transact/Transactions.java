@@ -14,6 +14,7 @@ import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
@@ -50,6 +51,9 @@ public final class Transactions {
   /// A transaction keeps its name, and so its place among others, for one part of so many of a
   /// lifetime.
   private static final int RENAMED_PART = 10;
+
+  /// A request is protected once it has used one part of so many of the retry window.
+  private static final int PROTECTED_PART = 4;
 
   /// How often time passes for each transaction: for heartbeats and limits of a second and more.
   private static final Duration TICK = Duration.ofMillis(100);
@@ -197,7 +201,14 @@ public final class Transactions {
           new Failure.Invalid("the request is dated in the future: check the client's clock"));
     }
     RingRouting routing = new RingRouting(view());
-    Coordinator coordinator = new Coordinator(settings, routing, start, millis());
+    Coordinator coordinator =
+        new Coordinator(
+            protectsRequests()
+                ? settings
+                : settings.withLifetimeAtMost(config.unprotectedLifetime().toMillis()),
+            routing,
+            start,
+            millis());
     TransactionDriver driver = new TransactionDriver(this, strand, routing, coordinator, origin);
     open.put(coordinator.id().owner(), driver);
     keepTicking();
@@ -207,12 +218,26 @@ public final class Transactions {
   /// Gives a transaction that is about to be engaged a new name, and with it a whole lifetime, if
   /// it has used up some of that (docs/internals/catalog-and-ddl.md#bulk-loads). On its strand.
   void renameIfOld(TransactionDriver driver) {
-    if (driver.ageMillis() > config.lifetime().toMillis() / RENAMED_PART) {
+    if (driver.ageMillis() > config.unprotectedLifetime().toMillis() / RENAMED_PART) {
       Coordinator coordinator = driver.coordinator();
       Owner before = coordinator.id().owner();
       coordinator.rename(nextRequest(), millis());
       open.put(coordinator.id().owner(), driver);
       open.remove(before, driver);
+    }
+  }
+
+  private boolean protectsRequests() {
+    return Levels.of(view().current().state()) >= Levels.FAULT_ISOLATION;
+  }
+
+  /// Has the nodes remember a transaction's request while it runs, and for a retry window after.
+  void protect(TransactionDriver driver) {
+    long now = clock.millis();
+    long created = driver.coordinator().id().request().createdMillis();
+
+    if (now - created > config.retryWindow().toMillis() / PROTECTED_PART && protectsRequests()) {
+      oldReads.running(created, config.retryWindow());
     }
   }
 

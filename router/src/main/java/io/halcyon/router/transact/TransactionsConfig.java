@@ -44,7 +44,8 @@ public record TransactionsConfig(
     @Describe(
             "Maximum duration of a transaction that writes or locks. In SQL it counts from "
                 + "the first lock, from the commit, or from when the transaction has written 1/64 "
-                + "of its write limit or 4 MiB.")
+                + "of its write limit or 4 MiB. "
+                + "Capped by `read-lifetime`.")
         Duration lifetime,
     @Describe(
             "Maximum duration of a transaction before it writes or locks; the MVCC versions "
@@ -101,17 +102,18 @@ public record TransactionsConfig(
       throw new IllegalArgumentException(
           "router.transactions.staleness-max must not be negative: " + stalenessMax);
     }
-    if (readLifetime.compareTo(lifetime) < 0 || readLifetime.compareTo(Duration.ofDays(1)) > 0) {
+    if (readLifetime.toMillis() < 1 || readLifetime.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(
-          "router.transactions.read-lifetime must be from lifetime to 24h: " + readLifetime);
+          "router.transactions.read-lifetime must be from 1ms to 24h: " + readLifetime);
     }
     if (holdAfter.compareTo(Duration.ofMillis(500)) < 0) {
       throw new IllegalArgumentException(
           "router.transactions.hold-after must be at least 500ms: " + holdAfter);
     }
-    if (retryWindow.compareTo(lifetime) <= 0) {
+    if (retryWindow.compareTo(lifetime) <= 0 && retryWindow.compareTo(Duration.ofSeconds(10)) < 0) {
       throw new IllegalArgumentException(
-          "router.transactions.retry-window must exceed lifetime: " + retryWindow);
+          "router.transactions.retry-window must exceed lifetime or be at least 10s: "
+              + retryWindow);
     }
   }
 
@@ -120,6 +122,11 @@ public record TransactionsConfig(
       throw new IllegalArgumentException(
           "router.transactions." + name + " must be positive: " + value);
     }
+  }
+
+  /// Returns the lifetime of a transaction whose request shards forget after the retry window.
+  Duration unprotectedLifetime() {
+    return lifetime.compareTo(retryWindow) < 0 ? lifetime : retryWindow.dividedBy(2);
   }
 
   /// Returns the settings of one transaction.
@@ -146,7 +153,7 @@ public record TransactionsConfig(
         base.patienceMillis(),
         lockMillis,
         idleMillis,
-        limited(lifeMillis, lifetime),
+        Math.min(limited(lifeMillis, lifetime), readLifetime.toMillis()),
         limited(lifeMillis, readLifetime),
         base.restMillis(),
         base.pieceKeysMax(),

@@ -62,6 +62,7 @@ public final class FakeCluster {
   private final AtomicLong clock = new AtomicLong(1_000);
   private final Map<Long, Integer> asked = new HashMap<>();
   private Ring ring;
+  private int level;
   private long version = 1;
   private boolean hints = true;
 
@@ -83,7 +84,8 @@ public final class FakeCluster {
 
   /// What a router is told.
   public synchronized ClusterState state() {
-    ClusterState.Builder state = ClusterState.newBuilder().setClusterId("fake").setVersion(version);
+    ClusterState.Builder state =
+        ClusterState.newBuilder().setClusterId("fake").setLevel(level).setVersion(version);
     addresses.forEach((node, address) ->
         state.addNodes(
             NodeRecord.newBuilder()
@@ -351,5 +353,10 @@ public final class FakeCluster {
     byte[] outcome = work.run();
     shard.remember(id, outcome);
     return outcome;
+  }
+
+  /// Sets the cluster version, for routers that are made afterwards.
+  public synchronized void level(int finalized) {
+    level = finalized;
   }
 }

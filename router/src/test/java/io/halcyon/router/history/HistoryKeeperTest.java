@@ -22,6 +22,7 @@ class HistoryKeeperTest {
       new HistoryKeeper(
           reads, HoldHistoryRequest.newBuilder().setId(ID).build(), this::state, this::told, clock);
   private long held;
+  private long heldRequest;
   private int changes;
   private boolean cutOff;
 
@@ -29,7 +30,8 @@ class HistoryKeeperTest {
     ClusterState.Builder state = ClusterState.newBuilder();
     state.addHoldsBuilder().setId(ID + 1).setTimestamp(1);
     if (held != 0) {
-      state.addHolds(HistoryHold.newBuilder().setId(ID).setTimestamp(held));
+      state.addHolds(
+          HistoryHold.newBuilder().setId(ID).setTimestamp(held).setRequestMillis(heldRequest));
     }
     return state.build();
   }
@@ -39,6 +41,7 @@ class HistoryKeeperTest {
       throw new HalcyonException(new Failure.Unavailable("cut off"));
     }
     held = request.getTimestamp();
+    heldRequest = request.getRequestMillis();
     changes++;
   }
 
@@ -72,6 +75,20 @@ class HistoryKeeperTest {
     assertThat(changes).isEqualTo(31);
     assertThat(reads.oldestSeconds()).isEqualTo(3_631);
     pass(180, () -> {});
+    assertThat(held).isZero();
+  }
+
+  @Test
+  void aLongTransactionsRequestIsHeldUntilARetryWindowAfterItsEnd() {
+    long created = clock.millis();
+    pass(3_600, () -> reads.running(created, Duration.ofMinutes(10)));
+    assertThat(changes).isEqualTo(30);
+
+    pass(600, () -> {});
+    assertThat(heldRequest).isEqualTo(created);
+    assertThat(held).isPositive();
+    pass(150, () -> {});
+    assertThat(heldRequest).isZero();
     assertThat(held).isZero();
   }
 

@@ -73,6 +73,11 @@ final class TxnRouting implements Routing {
   }
 
   @Override
+  public long ringEpoch() {
+    return ofStep.epoch();
+  }
+
+  @Override
   public long version() {
     return scene.weak(TxnWeakening.READ_ACROSS_MOVES) ? 0 : ofStatement.epoch();
   }

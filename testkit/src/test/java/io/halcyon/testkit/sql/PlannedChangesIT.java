@@ -2,6 +2,9 @@ package io.halcyon.testkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.DrainNodeRequest;
+import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
@@ -15,11 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// Planned changes of a shard's leader abort no transaction.
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlannedChangesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -107,6 +114,37 @@ class PlannedChangesIT {
     });
   }
 
+  @Test
+  void locksMoveWithTheirTokens() throws Exception {
+    try (JdbcSession holder = new JdbcSession(url);
+        JdbcSession other = new JdbcSession(url)) {
+      holder.ok("BEGIN; UPDATE stock SET n = 7 WHERE id >= 50");
+      var add = ChangeRingRequest.newBuilder();
+      add.getAddShardBuilder();
+      assertThat(cluster.admin().changeRing(add.build(), PATIENCE).getVnodes()).isPositive();
+      while (cluster.admin().cluster().getState().hasRingChange()) {
+        other.ok("SELECT pg_sleep(0.1)");
+      }
+
+      assertThat(lockable("id >= 50", "UPDATE")).isEqualTo("0");
+      holder.ok("COMMIT");
+      assertThat(other.run("SELECT sum(n) FROM stock WHERE id >= 50")).isEqualTo("350");
+    }
+  }
+
+  /// Last, because the node stays drained.
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void drainingUnderLoadAbortsNothing() throws Exception {
+    long node = leaders().getFirst().getNode();
+    abortsNothing(() -> {
+      var _ = cluster.admin().drain(DrainNodeRequest.newBuilder().setNode(node).build(), PATIENCE);
+      while (leaders().stream().anyMatch(leader -> leader.getNode() == node)) {
+        var _ = cluster.client().sql().query("SELECT pg_sleep(0.1)");
+      }
+    });
+  }
+
   private interface Operation {
     void run() throws Exception;
   }
@@ -163,15 +201,19 @@ class PlannedChangesIT {
     }
   }
 
+  private static List<ReplicaStatus> leaders() {
+    return cluster.admin().cluster().getReplicasList().stream()
+        .filter(replica -> replica.getShard() != 0 && replica.getRole().equals("LEADER"))
+        .toList();
+  }
+
   private static void transferAllLeaders() {
-    for (var replica : cluster.admin().cluster().getReplicasList()) {
-      if (replica.getShard() != 0 && replica.getRole().equals("LEADER")) {
-        var request =
-            TransferLeaderRequest.newBuilder()
-                .setShard(replica.getShard())
-                .setTargetNode(replica.getNode() % 3 + 1);
-        var _ = cluster.admin().transfer(request.build(), PATIENCE);
-      }
+    for (ReplicaStatus replica : leaders()) {
+      var request =
+          TransferLeaderRequest.newBuilder()
+              .setShard(replica.getShard())
+              .setTargetNode(replica.getNode() % 3 + 1);
+      var _ = cluster.admin().transfer(request.build(), PATIENCE);
     }
   }
 }

@@ -43,6 +43,7 @@ final class Attempt {
   private int number;
   private long readAt;
   private long firstReadAt;
+  private long firstLockAt;
   private boolean hasRead;
   private int restarts;
   private boolean preparing;
@@ -139,6 +140,19 @@ final class Attempt {
   /// long as it has had none.
   long firstReadAt() {
     return firstReadAt == 0 ? readAt : firstReadAt;
+  }
+
+  /// Takes note of the timestamp at which a lock has read its key.
+  void lockedAt(long timestamp) {
+    firstLockAt = firstLockAt == 0 ? timestamp : Math.min(firstLockAt, timestamp);
+  }
+
+  /// Returns the oldest timestamp of a snapshot or a lock; 0 as long as there is neither.
+  long oldestReadAt() {
+    long snapshot = firstReadAt();
+    return snapshot == 0 || firstLockAt == 0
+        ? Math.max(snapshot, firstLockAt)
+        : Math.min(snapshot, firstLockAt);
   }
 
   /// From now on reads have one snapshot, until this is called again.

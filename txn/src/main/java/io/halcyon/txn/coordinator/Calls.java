@@ -55,6 +55,7 @@ final class Calls {
   private final List<Outgoing> unsent = new ArrayList<>();
   private final List<Resting> resting = new ArrayList<>();
   private long calls;
+  private long progressMillis = Long.MIN_VALUE;
 
   Calls(long restMillis, int piecesAheadMax) {
     this.piecesAheadMax = piecesAheadMax;
@@ -101,6 +102,10 @@ final class Calls {
   void answered(Turn turn, long call, Response response) {
     Routed answered = outstanding.remove(call);
     if (answered != null) {
+      Request request = answered.outgoing.request;
+      if (!(request instanceof Request.Heartbeat || request instanceof Request.Touch)) {
+        progressMillis = turn.millis();
+      }
       answered.outgoing.reaction.answered(turn, response);
     }
     sendUnsent(turn);
@@ -138,6 +143,11 @@ final class Calls {
     outstanding.clear();
     unsent.clear();
     resting.clear();
+  }
+
+  /// Returns when a shard last answered anything but a heartbeat.
+  long progressMillis() {
+    return progressMillis;
   }
 
   boolean awaits(long call) {

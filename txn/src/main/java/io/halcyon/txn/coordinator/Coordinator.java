@@ -46,6 +46,9 @@ public final class Coordinator {
   /// However short its life, it tidies up for so many heartbeats: until others would do it.
   private static final int TIDYING_BEATS = 10;
 
+  /// However long its life, it waits no longer for shards that do not answer.
+  private static final long UNANSWERED_MILLIS_MAX = 300_000;
+
   /// Until it is engaged it has buffered one part of so many of what it may.
   private static final int SMALL_PART = 64;
 
@@ -146,12 +149,12 @@ public final class Coordinator {
 
   /// Returns the oldest timestamp whose versions it may need; 0 as long as it has read nothing.
   public long oldestSnapshot() {
-    return desk.attempt().firstReadAt();
+    return desk.attempt().oldestReadAt();
   }
 
   /// Returns whether a statement is the first that binds it to its lifetime: since shards will have
-  /// to know the request, which they do for the retry window, or since its writes take room. Until
-  /// then it is in nobody's way.
+  /// to know the request, and to remember it meanwhile, or since its writes take room. Until then
+  /// it is in nobody's way.
   public boolean engagedBy(Statement statement) {
     WriteBuffer writes = desk.attempt().writes();
     return !engaged
@@ -162,6 +165,16 @@ public final class Coordinator {
                     > Math.min(SMALL_BYTES_MAX, desk.config().writeBytesMax() / SMALL_PART))
             || (statement instanceof Statement.Commit commit
                 && (writes.count() > 0 || (commit.remember() && ref() != null))));
+  }
+
+  /// Returns whether a statement has [engaged][#engagedBy] it.
+  public boolean engaged() {
+    return engaged;
+  }
+
+  /// Returns whether it is too old to lock or write.
+  public boolean aged() {
+    return aged;
   }
 
   /// Lets its lifetime begin now, as that of another request. Only for one that no client can
@@ -309,7 +322,9 @@ public final class Coordinator {
     }
     engaged |= engagedBy(statement);
     if (aged && engaged) {
-      expire(turn, "the transaction is too old to write or lock, and was ended");
+      expire(
+          turn,
+          "the transaction is too old to write or lock (router.transactions.lifetime), and was ended");
     } else {
       perform(turn, statement);
     }
@@ -516,9 +531,11 @@ public final class Coordinator {
     desk.calls().tick(turn);
     CoordinatorConfig config = desk.config();
     long age = turn.millis() - bornMillis;
+    long patience = Math.min(config.lifetimeMillis(), UNANSWERED_MILLIS_MAX);
+    long unanswered = turn.millis() - Math.max(saidMillis, desk.calls().progressMillis());
     if (desk.over()) {
-      long tidying = Math.max(config.lifetimeMillis(), TIDYING_BEATS * config.heartbeatMillis());
-      if (age > config.lifetimeMillis() + tidying) {
+      long tidying = Math.max(patience, TIDYING_BEATS * config.heartbeatMillis());
+      if (age > patience + tidying && unanswered > tidying) {
         // Whoever meets what is left ends it.
         desk.calls().cancelAll();
       }
@@ -529,11 +546,19 @@ public final class Coordinator {
     // Who holds nothing is in nobody's way, however long it says nothing.
     boolean idle = silent && holds && !desk.busy();
     aged = age > config.lifetimeMillis();
-    // However long it may read, it does not wait that long for a shard that has no majority.
+    // However long it may read, no single statement outlasts the lifetime.
     boolean stuck = desk.busy() && turn.millis() - saidMillis > config.lifetimeMillis();
     if (idle || stuck || (engaged ? aged : age > config.readLifetimeMillis())) {
       idled = idle;
-      expire(turn, "the transaction exceeded its maximum lifetime and was rolled back");
+      expire(turn, config.describeLifetime(!engaged && !stuck));
+      return;
+    }
+    if (desk.busy() && unanswered > patience) {
+      expire(
+          turn,
+          "a shard has not answered for "
+              + patience / 1_000
+              + " s; the transaction was rolled back");
       return;
     }
     TxnRef txn = desk.attempt().ref();
@@ -544,6 +569,7 @@ public final class Coordinator {
   }
 
   private void expire(Turn turn, String why) {
+    saidMillis = turn.millis();
     TxnRef txn = ref();
     if (committing != null && txn != null && decisionOpen()) {
       committing.leaveOpen(turn, txn);

@@ -11,8 +11,7 @@ package io.halcyon.txn.coordinator;
 /// @param patienceMillis how long a reader waits at the anchor for a decision before it pushes
 /// @param lockTimeoutMillis longest wait for a lock; 0 for no limit but the transaction's
 /// @param idleTimeoutMillis longest silence of the session while locks are held
-/// @param lifetimeMillis longest life of one that is [engaged][Coordinator#engagedBy]; below the
-///   retry window
+/// @param lifetimeMillis longest life of one that is [engaged][Coordinator#engagedBy]
 /// @param readLifetimeMillis longest life of one that is not; each of its statements has a lifetime
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
@@ -50,7 +49,7 @@ public record CoordinatorConfig(
           10,
           0,
           60_000,
-          300_000,
+          3_600_000,
           86_400_000,
           10,
           1_000,
@@ -72,6 +71,35 @@ public record CoordinatorConfig(
     if (readLifetimeMillis < lifetimeMillis) {
       throw new IllegalArgumentException("readers must live as long as writers");
     }
+  }
+
+  /// Returns the same with a lifetime of at most `millis`.
+  public CoordinatorConfig withLifetimeAtMost(long millis) {
+    return new CoordinatorConfig(
+        writesMax,
+        writeBytesMax,
+        readSpansMax,
+        restartsMax,
+        heartbeatMillis,
+        patienceMillis,
+        lockTimeoutMillis,
+        idleTimeoutMillis,
+        Math.min(millis, lifetimeMillis),
+        readLifetimeMillis,
+        restMillis,
+        pieceKeysMax,
+        pieceBytesMax,
+        movesMax,
+        locksInOrderMax,
+        piecesAheadMax);
+  }
+
+  /// Returns what a transaction is told that has lived for too long.
+  String describeLifetime(boolean ofReader) {
+    return "the transaction exceeded its maximum lifetime of %d ms (at most router.transactions.%s) and was rolled back"
+        .formatted(
+            ofReader ? readLifetimeMillis : lifetimeMillis,
+            ofReader ? "read-lifetime" : "lifetime");
   }
 
   /// Returns what a transaction is told that writes too much.

@@ -32,6 +32,8 @@ final class Desk {
   private List<TxnRef> waitsFor = List.of();
   private @Nullable Key waitsOn;
   private long lockTimeoutMillis;
+  // The ring by which the shards of all held locks are known.
+  private long locksEpoch;
   private boolean busy;
   private boolean over;
 
@@ -39,6 +41,7 @@ final class Desk {
     this.config = config;
     this.routing = routing;
     this.attempt = attempt;
+    this.locksEpoch = routing.ringEpoch();
     this.calls = new Calls(config.restMillis(), config.piecesAheadMax());
   }
 
@@ -271,12 +274,22 @@ final class Desk {
         });
   }
 
+  /// Adds the shards to which locks have moved with their tokens.
+  void followMovedLocks() {
+    if (routing.ringEpoch() != locksEpoch) {
+      attempt.locks().forEach((key, _) -> attempt.lockShards().add(routing.shardOf(key)));
+      // A running statement may still add locks that were granted before the move.
+      locksEpoch = busy ? locksEpoch : routing.ringEpoch();
+    }
+  }
+
   /// Releases all locks, in the background.
   void release(Turn turn) {
     release(turn, _ -> {});
   }
 
   private void release(Turn turn, Resolved done) {
+    followMovedLocks();
     TxnRef txn = attempt.ref();
     Set<ShardId> open = new HashSet<>(attempt.lockShards());
     if (txn == null || open.isEmpty()) {

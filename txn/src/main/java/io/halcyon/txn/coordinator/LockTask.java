@@ -253,6 +253,7 @@ final class LockTask {
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
+      attempt.lockedAt(grant.at);
     }
   }
 

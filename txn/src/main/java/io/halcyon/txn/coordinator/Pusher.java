@@ -237,6 +237,7 @@ final class Pusher {
 
   /// Tells the anchor, and the other shards with locks, that this coordinator lives.
   void heartbeat(Turn turn, TxnRef self) {
+    desk.followMovedLocks();
     ShardId anchor = tellAnchor(turn, self);
     for (ShardId shard : desk.attempt().lockShards()) {
       if (!shard.equals(anchor)) {

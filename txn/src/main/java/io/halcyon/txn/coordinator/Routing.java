@@ -31,6 +31,11 @@ public interface Routing {
     return false;
   }
 
+  /// Returns the epoch of the ring by which {@link #shardOf} answers.
+  default long ringEpoch() {
+    return 0;
+  }
+
   /// Returns a number that changes when the statement under way has met keys that have moved to
   /// another shard: what it has read in parts must then be read anew, all of it.
   default long version() {

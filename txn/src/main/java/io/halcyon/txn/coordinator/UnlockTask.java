@@ -35,7 +35,7 @@ final class UnlockTask {
       then.accept(turn);
       return;
     }
-    // Keys that have moved since have lost their locks, so it does not matter who is asked.
+    // A lock that moves to another shard at this moment is missed, and kept for longer.
     Map<Group, List<Key>> groups = new LinkedHashMap<>();
     kept.forEach((key, keep) ->
         groups

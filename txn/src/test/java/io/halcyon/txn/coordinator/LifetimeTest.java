@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of a transaction whose shard does not answer.
@@ -31,6 +34,30 @@ class LifetimeTest {
     assertThat(txn.last())
         .isInstanceOfSatisfying(
             Answer.Ambiguous.class, a -> assertThat(a.txn().anchor()).isEqualTo(Key.of("a1")));
+  }
+
+  @Test
+  void aLongLifetimeLengthensLockWaitsButNotTheWaitForAShard() {
+    FakeCluster patient =
+        new FakeCluster(
+            new CoordinatorConfig(
+                100, 1_000, 10, 1, 100, 10, 0, 3_600_000, 3_600_000, 3_600_000, 10, 100, 10_000, 4,
+                4, 2));
+    Statement lock =
+        new Statement.Lock(List.of(Key.of("b1")), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
+    Session holder = patient.begin(Isolation.SERIALIZABLE);
+    Session waiter = patient.begin(Isolation.SERIALIZABLE);
+    Session unanswered = patient.begin(Isolation.SERIALIZABLE);
+    holder.say(lock);
+    waiter.say(lock);
+    unanswered.say(put("a1", "x"));
+    patient.shardOf("a1").hold();
+    unanswered.say(commit());
+
+    patient.pass(301_000);
+
+    assertThat(unanswered.last()).isInstanceOf(Answer.Ambiguous.class);
+    assertThat(waiter.last()).isNull();
   }
 
   @Test

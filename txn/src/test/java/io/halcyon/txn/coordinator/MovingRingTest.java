@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Version;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -21,12 +24,24 @@ class MovingRingTest {
       new Statement.Scan(new Span(Key.of("a"), Key.of("z")), 10, false);
   private static final Response EMPTY = new Response.Rows(5, List.of(), List.of());
 
+  private static final Key MOVING = Key.of("m");
+
   private long version;
   private final Routing routing =
       new Routing() {
         @Override
         public ShardId shardOf(Key key) {
-          return SHARDS.getFirst();
+          return key.equals(MOVING) && version > 0 ? SHARDS.getLast() : SHARDS.getFirst();
+        }
+
+        @Override
+        public long ringEpoch() {
+          return version;
+        }
+
+        @Override
+        public boolean hasLockModes() {
+          return true;
         }
 
         @Override
@@ -71,6 +86,26 @@ class MovingRingTest {
     answer(EMPTY);
 
     assertAllAreAskedAgain(Request.Read.class);
+  }
+
+  @Test
+  void heartbeatsAndTheReleaseFollowALockToItsNewShard() {
+    List<Key> keys = List.of(Key.of("a"), MOVING);
+    say(new Statement.Lock(keys, LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    List<Row> rows = keys.stream().map(key -> new Row(key, Version.ABSENT)).toList();
+    answer(new Response.Locked(5, rows, List.of(), List.of(), 7));
+    version++;
+
+    assertThat(shardsAsked(txn.step(new Input.Tick(), 1_000))).isEqualTo(SHARDS);
+    assertThat(shardsAsked(txn.step(new Input.Said(new Statement.Rollback()), 1_000)))
+        .isEqualTo(SHARDS);
+  }
+
+  private static List<ShardId> shardsAsked(List<Effect> effects) {
+    return effects.stream()
+        .filter(Effect.Send.class::isInstance)
+        .map(effect -> ((Effect.Send) effect).shard())
+        .toList();
   }
 
   @Test

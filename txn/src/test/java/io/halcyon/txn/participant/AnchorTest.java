@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.fake.FakeShard;
+import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.RequestOutcome;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
@@ -35,6 +37,24 @@ class AnchorTest {
         .isEqualTo(
             new Response.Ended(
                 txn(1), new TxnOutcome.Aborted(TxnOutcome.Cause.COORDINATOR_SILENT), null));
+  }
+
+  @Test
+  void aCommitRecordCountsAlthoughATokenMoveBroughtAnotherOutcomeOfItsRequestId() {
+    TxnRef txn = txn(1);
+    RequestId id = txn.id().request();
+    long at = ((Response.Prepared) answer(new Request.Prepare(txn, writes(OTHER), 0))).at();
+    answer(new Request.Commit(txn, at, Value.EMPTY));
+
+    shard
+        .state()
+        .apply(
+            new Change.RememberRequest(
+                id, OTHER, new RequestOutcome(new TxnId(id, 2, 0), at + 1, Value.EMPTY)));
+
+    var committed = new Response.Ended(txn, new TxnOutcome.Committed(at), null);
+    assertThat(answer(new Request.Push(txn, 0, 0))).isEqualTo(committed);
+    assertThat(answer(new Request.Commit(txn, at, Value.EMPTY))).isEqualTo(committed);
   }
 
   private static TxnRef txn(int number) {
