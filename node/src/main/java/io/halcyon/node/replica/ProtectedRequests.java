@@ -14,7 +14,8 @@ final class ProtectedRequests {
 
   /// Returns the creation time of the oldest protected request; `Long.MAX_VALUE` if there is none.
   ///
-  /// @param current whether the node has a lease; without one it may have missed a protection
+  /// @param current whether the node has its liveness lease; without one it may have missed a
+  ///   protection
   static long from(ClusterState state, boolean current, long nowMillis) {
     long oldest = current ? Long.MAX_VALUE : 0;
     for (HistoryHold hold : state.getHoldsList()) {

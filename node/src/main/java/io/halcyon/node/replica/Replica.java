@@ -330,7 +330,7 @@ public final class Replica {
   /// Returns the creation time from which requests must be remembered, however old they are.
   public long protectedRequestsFrom() {
     return ProtectedRequests.from(
-        cluster(), serving.lease().valid(), serving.clock().physical().millis());
+        cluster(), serving.lease().validForFollower(), serving.clock().physical().millis());
   }
 
   /// See `ReplicatedLog.resign`.

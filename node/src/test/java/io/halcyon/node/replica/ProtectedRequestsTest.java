@@ -54,9 +54,13 @@ class ProtectedRequestsTest {
   }
 
   @Test
-  void aNodeWithoutALeaseAssumesTheLongestProtection() {
-    long now = Duration.ofHours(100).toMillis();
-    assertThat(ProtectedRequests.from(ClusterState.getDefaultInstance(), false, now))
-        .isEqualTo(Duration.ofHours(75).toMillis());
+  void onlyANodeWithoutItsLivenessLeaseAssumesTheLongestProtection() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.node(2).lease().followOnly();
+      assertThat(shard.replica(2).protectedRequestsFrom()).isEqualTo(Long.MAX_VALUE);
+      shard.node(2).lease().lose();
+      assertThat(shard.replica(2).protectedRequestsFrom())
+          .isEqualTo(Math.max(0, shard.node(2).time().millis() - Duration.ofHours(25).toMillis()));
+    }
   }
 }

@@ -6,11 +6,17 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A liveness lease under a test's control; valid at first.
 public final class FakeLease implements Serving.Lease {
   private volatile boolean valid = true;
+  private volatile boolean leads = true;
   private final AtomicLong session = new AtomicLong(1);
 
   /// The lease is lost.
   public void lose() {
     valid = false;
+  }
+
+  /// The node stays live, but may not serve as a leader.
+  public void followOnly() {
+    leads = false;
   }
 
   /// A lease is granted after a gap: a new session.
@@ -21,6 +27,11 @@ public final class FakeLease implements Serving.Lease {
 
   @Override
   public boolean valid() {
+    return valid && leads;
+  }
+
+  @Override
+  public boolean validForFollower() {
     return valid;
   }
 

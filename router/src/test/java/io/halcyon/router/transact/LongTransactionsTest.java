@@ -40,6 +40,13 @@ class LongTransactionsTest {
     for (int i = 0; i < 2 * minutes; i++) {
       harness.loop.pass(30_000);
       session.say(get(key));
+      // In place of the cluster's state.
+      router
+          .transactions
+          .oldReads()
+          .oldestRequest()
+          .ifPresent(
+              harness.shards.shard(harness.shards.shardOf(key)).participant()::protectRequestsFrom);
     }
     assertThat(harness.shards.lockHolders()).isOne();
     return session;
