@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -164,8 +163,7 @@ final class TxnHandover {
     locks = table;
     var next = new TxnLockChain.Service(replica.tenancy().epoch(), term, table);
     service = next;
-    new TreeSet<>(replica.state().owned())
-        .forEach(key -> scene.lockChain().begins(next, key, loaded));
+    scene.lockChain().begins(next, replica.state().owned(), loaded);
     replica.serve(table);
   }
 

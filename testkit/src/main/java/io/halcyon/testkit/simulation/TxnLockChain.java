@@ -16,6 +16,7 @@ import java.util.Set;
 ///
 /// - L3: every lock was held there when it stopped serving, in that mode and by those grants.
 /// - L4: if it had reported its locks as saved and the pages were still stored, none is missing.
+/// - L5: it has no lock of a key that another shard may serve.
 final class TxnLockChain {
   private record Held(TxnRef txn, LockMode mode, Grants grants) {}
 
@@ -63,7 +64,17 @@ final class TxnLockChain {
   }
 
   /// @param loaded whether its handover has found stored pages
-  void begins(Service next, Key key, boolean loaded) {
+  void begins(Service next, Set<Key> owned, boolean loaded) {
+    for (Key key : TxnScene.KEYS) {
+      if (owned.contains(key)) {
+        takesOver(next, key, loaded);
+      } else if (!next.held(key).isEmpty()) {
+        throw new InvariantViolation("L5: " + key + " is locked in a shard that gave it up");
+      }
+    }
+  }
+
+  private void takesOver(Service next, Key key, boolean loaded) {
     Service before = last.get(key);
     if (before != null) {
       if (next.epoch < before.epoch || (next.epoch == before.epoch && next.term < before.term)) {

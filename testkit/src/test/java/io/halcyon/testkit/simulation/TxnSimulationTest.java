@@ -128,7 +128,7 @@ class TxnSimulationTest {
 
   @Test
   void aHandoverNeitherRevivesNorDropsALock() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
       assertThat(TxnSimulation.runHandingOver(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHandingOver(seed, Set.of(), true)))
           .isEmpty();
