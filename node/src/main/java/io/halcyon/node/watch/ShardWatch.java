@@ -46,6 +46,7 @@ public final class ShardWatch {
   // What is being sent, and how much of it was; owned by the drive.
   private @Nullable ChangePage page;
   private int told;
+  private @Nullable LargeCommit large;
   // Everything at or below it was sent; owned by the drive.
   private long sent;
   // The term that it began in; written before `begun`.
@@ -214,7 +215,13 @@ public final class ShardWatch {
     if (sent >= from) {
       return live.take(from, sent, resolved);
     }
-    ChangePage stored = watched.stored(replica.store(), sent, Math.min(from, resolved));
+    ChangePage stored =
+        large != null && large.hasNext()
+            ? large.next(replica.store())
+            : watched.stored(replica.store(), sent, Math.min(from, resolved));
+    if (stored.nextTooLarge()) {
+      large = new LargeCommit(watched, stored.completeThrough() + 1);
+    }
     // What tokens that have moved away, or are on their way here, have left is told elsewhere.
     List<Change> own = stored.changes().stream().filter(c -> replica.owns(c.key())).toList();
     return new ChangePage(own, stored.completeThrough());

@@ -72,15 +72,17 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
     int limit = Math.max(1, PAGE / ranges.size());
     List<Change> changes = new ArrayList<>();
     long through = upTo;
+    long tooLarge = 0;
     for (Range range : ranges) {
       ChangePage page = store.changes(range.start(), range.end(), after, through, limit);
       changes.addAll(page.changes());
+      tooLarge = page.nextTooLarge() ? page.completeThrough() + 1 : tooLarge;
       changes.sort(ORDER);
       long last = Math.min(Math.min(through, page.completeThrough()), fitting(changes));
       changes.removeIf(change -> change.timestamp() > last);
       through = last;
     }
-    return new ChangePage(changes, through);
+    return new ChangePage(changes, through, tooLarge == through + 1);
   }
 
   /// Returns the timestamp with which changes fill a page.

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.node.testing.Transactions;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,6 +67,40 @@ class LargeChangesTest extends WatchFixture {
 
       assertThat(stalled.failure).isInstanceOf(Failure.Unavailable.class);
       assertThat(reading.events.equals(written)).isTrue();
+    }
+  }
+
+  @Test
+  void aLargeCommitIsReadInSlicesAndToldInKeyOrder() throws IOException {
+    try (TestShard shard = start(1)) {
+      shard.elapse(1_500);
+      long before = shard.write(1, put("before", "x")).timestamp();
+      TxnRef txn = Transactions.txn("elsewhere");
+      List<String> keys = IntStream.range(10, 30).mapToObj(i -> (i < 28 ? "k" : "m") + i).toList();
+      long at = 0;
+      for (String key : keys) {
+        var prepare = Transactions.prepare(txn, Transactions.set(key, LARGE));
+        at = Math.max(at, shard.transact(1, prepare).as(Response.Prepared.class).at());
+      }
+      List<String> expected = new ArrayList<>();
+      for (String key : keys) {
+        shard.transact(1, Transactions.resolve(txn, new TxnOutcome.Committed(at), key));
+        expected.add(at + " " + key + "=" + LARGE);
+      }
+      expected.add(event(shard.write(1, put("k10", "later")), "k10=later"));
+
+      Received received = feed(shard, before, "m", "k");
+      received.messagesMax = 3;
+      for (int i = 0; i < 3; i++) {
+        shard.elapse(500);
+        tick(shard);
+      }
+      assertThat(room.bytes()).isLessThan(4 << 20);
+      received.messagesMax = Integer.MAX_VALUE;
+      tick(shard);
+
+      assertThat(received.events.size()).isEqualTo(expected.size());
+      assertThat(received.events.equals(expected)).isTrue();
     }
   }
 }

@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Keeps the changes with the least timestamps, whole timestamps only, within a bound: what is
-/// above the bound is left for the next page. At least one timestamp is kept, however many changes
-/// it has.
+/// above the bound is left for the next page. At least one timestamp is kept, unless it exceeds the
+/// bound of bytes.
 final class ChangeCollector {
-  /// Most bytes of keys and values in a page.
+  /// Most bytes of the changes in a page.
   static final long BYTES_MAX = 8L * 1024 * 1024;
+
+  private static final int CHANGE_OVERHEAD_BYTES = 64;
 
   private final long afterTs;
   private final int limit;
@@ -21,6 +23,7 @@ final class ChangeCollector {
   /// Changes above it are left out.
   private long completeThrough;
 
+  private boolean nextTooLarge;
   private int count;
   private long bytes;
 
@@ -45,7 +48,8 @@ final class ChangeCollector {
     byTimestamp.computeIfAbsent(change.timestamp(), _ -> new ArrayList<>()).add(change);
     count++;
     bytes += size(change);
-    while ((count > limit || bytes > BYTES_MAX) && byTimestamp.size() > 1) {
+    while (bytes > BYTES_MAX || (count > limit && byTimestamp.size() > 1)) {
+      nextTooLarge = byTimestamp.size() == 1;
       Map.Entry<Long, List<Change>> last = byTimestamp.lastEntry();
       byTimestamp.remove(last.getKey());
       completeThrough = last.getKey() - 1;
@@ -62,10 +66,10 @@ final class ChangeCollector {
       sameTime.sort(Comparator.comparing(Change::key, Arrays::compareUnsigned));
       changes.addAll(sameTime);
     }
-    return new ChangePage(changes, completeThrough);
+    return new ChangePage(changes, completeThrough, nextTooLarge);
   }
 
   private static long size(Change change) {
-    return (long) change.key().length + change.value().length;
+    return (long) CHANGE_OVERHEAD_BYTES + change.key().length + change.value().length;
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
@@ -49,6 +50,22 @@ final class ChangeScanner {
       database.release(snapshot);
     }
     return collector.page();
+  }
+
+  ChangeSlice changesAt(byte[] start, byte @Nullable [] end, long timestamp, int keysMax) {
+    horizon.check(timestamp - 1);
+    if (timestamp > writer.lastWrite(start, end)
+        || (end != null && Arrays.compareUnsigned(start, end) >= 0)) {
+      return new ChangeSlice(List.of(), null);
+    }
+    Snapshot snapshot = database.snapshot();
+    try {
+      ChangeSlice slice = new SliceScanner(database, snapshot, start, timestamp, keysMax).read(end);
+      horizon.check(timestamp - 1);
+      return slice;
+    } finally {
+      database.release(snapshot);
+    }
   }
 
   /// Returns whether anything in a range was written or deleted in `(afterTs, upToTs]`; ends at the

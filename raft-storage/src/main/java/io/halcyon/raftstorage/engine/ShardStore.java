@@ -265,6 +265,13 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> changes.changes(start, end, afterTs, upToTs, limit));
   }
 
+  /// Returns the first changes of one timestamp in a range; fails as [#changes].
+  ///
+  /// @param keysMax most keys examined in `newest` and in each bucket of history
+  public ChangeSlice changesAt(byte[] start, byte @Nullable [] end, long timestamp, int keysMax) {
+    return guarded(() -> changes.changesAt(start, end, timestamp, keysMax));
+  }
+
   /// Returns one page of a backup of a range, in key order.
   ///
   /// With a *since* timestamp it costs a walk over the range's newest keys, and over its history

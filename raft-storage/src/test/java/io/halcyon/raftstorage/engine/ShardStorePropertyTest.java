@@ -153,7 +153,23 @@ class ShardStorePropertyTest {
           db.store.changes(bytes(start), end == null ? null : bytes(end), from, upTo, limit);
       all.addAll(StoreFixture.describe(page.changes()));
       from = page.completeThrough();
+      if (!page.changes().isEmpty() && from >= upTo) {
+        long at = page.changes().getFirst().timestamp();
+        assertThat(inSlices(db, start, end, at, 1 + limit % 4))
+            .isEqualTo(db.changes(start, end, at - 1, at, 1));
+      }
     } while (from < upTo);
+    return all;
+  }
+
+  private static List<String> inSlices(
+      StoreFixture db, String start, @Nullable String end, long at, int keysMax) {
+    List<String> all = new ArrayList<>();
+    for (byte[] from = bytes(start); from != null; ) {
+      ChangeSlice slice = db.store.changesAt(from, end == null ? null : bytes(end), at, keysMax);
+      all.addAll(StoreFixture.describe(slice.changes()));
+      from = slice.resumeKey();
+    }
     return all;
   }
 

@@ -1,0 +1,41 @@
+package io.halcyon.node.watch;
+
+import io.halcyon.raftstorage.engine.ChangePage;
+import io.halcyon.raftstorage.engine.ChangeSlice;
+import io.halcyon.raftstorage.engine.ShardStore;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/// Reads the changes of one timestamp that no page can hold, in key order. Owned by a watch's
+/// drive.
+final class LargeCommit {
+  private static final int SLICE_KEYS = 10_000;
+
+  private final long timestamp;
+  private final List<WatchedKeys.Range> unread;
+
+  LargeCommit(WatchedKeys watched, long timestamp) {
+    this.timestamp = timestamp;
+    this.unread = new ArrayList<>(watched.ranges());
+    unread.sort(Comparator.comparing(WatchedKeys.Range::start, Arrays::compareUnsigned));
+  }
+
+  boolean hasNext() {
+    return !unread.isEmpty();
+  }
+
+  /// Returns more changes, perhaps none. Only the last page completes the timestamp.
+  ChangePage next(ShardStore store) {
+    WatchedKeys.Range range = unread.getFirst();
+    ChangeSlice slice = store.changesAt(range.start(), range.end(), timestamp, SLICE_KEYS);
+    byte[] resume = slice.resumeKey();
+    if (resume == null) {
+      unread.removeFirst();
+    } else {
+      unread.set(0, new WatchedKeys.Range(resume, range.end()));
+    }
+    return new ChangePage(slice.changes(), hasNext() ? timestamp - 1 : timestamp);
+  }
+}

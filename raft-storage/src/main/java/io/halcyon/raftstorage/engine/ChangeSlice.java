@@ -1,0 +1,14 @@
+package io.halcyon.raftstorage.engine;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Some of the changes of one timestamp.
+///
+/// @param changes in key order; perhaps none
+/// @param resumeKey where the next slice starts; null at the end of the range
+public record ChangeSlice(List<Change> changes, byte @Nullable [] resumeKey) {
+  public ChangeSlice {
+    changes = List.copyOf(changes);
+  }
+}
