@@ -51,8 +51,8 @@ public final class TableRestores {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
       engine.analyzeSoon(
-          engine.changeCatalog(
-              transaction -> restore.finish(transaction, request.getNumbersMap())));
+          engine.changeCatalog(transaction ->
+              restore.finish(transaction, storage.level(), request.getNumbersMap())));
       return FinishTablesResponse.getDefaultInstance();
     });
   }

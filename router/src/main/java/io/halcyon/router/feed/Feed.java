@@ -82,7 +82,7 @@ final class Feed {
     this.changes = new Changes(request.getBefore(), owner.storage());
     this.openedAt = owner.engine().now();
     this.position = beginning();
-    this.tables = new FedTables(schemaAt(position.schemaAt(VERSION)), position);
+    this.tables = new FedTables(schemaAt(position.schemaAt(VERSION), null), position);
     rights.require(position, tables.schema());
   }
 
@@ -96,7 +96,7 @@ final class Feed {
     if (start <= 0 || start > openedAt) {
       throw new HalcyonException(new Failure.Invalid("a feed begins now or in the past"));
     }
-    FedSchema schema = schemaAt(start);
+    FedSchema schema = schemaAt(start, null);
     List<Source> sources = new ArrayList<>();
     for (String name : request.getTablesList().stream().distinct().toList()) {
       int id = schema.named(name).table().id();
@@ -110,9 +110,11 @@ final class Feed {
     return new Position(Cursor.after(start), sources, ByteString.EMPTY);
   }
 
-  private FedSchema schemaAt(long timestamp) {
+  private FedSchema schemaAt(long timestamp, @Nullable FedSchema previous) {
     try {
-      return owner.engine().schemaAt(timestamp);
+      return previous == null
+          ? owner.engine().schemaAt(timestamp)
+          : owner.engine().schemaAt(timestamp, previous);
     } catch (HalcyonException e) {
       throw explained(e, timestamp);
     }
@@ -290,7 +292,7 @@ final class Feed {
   ///
   /// @return whether other keys are to be watched from now on
   private boolean schemaChanges(long at) {
-    FedTables later = new FedTables(schemaAt(at), position);
+    FedTables later = new FedTables(schemaAt(at, tables.schema()), position);
     FedTables.Changed changed = tables.changed(later, position, at);
     boolean others = !changed.position().sources().equals(position.sources());
     tables = later;

@@ -1,122 +1,127 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What has become of a version of the catalog, judged by the result. Two such changes of the same
-/// version are *independent* if neither touches what the other touches or rests on, and they take
-/// no name twice: then one can be put on top of the other
+/// The difference between two versions of the catalog. Two changes of the same version are
+/// *independent* if neither touches what the other touches or depends on, and they take no name
+/// twice: then one can be put on top of the other
 /// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
 ///
-/// Who owns an object and who may use it is stored with roles, but counts as part of the object:
-/// all tables of one user would be in each other's way otherwise. Immutable.
+/// Ownership and privileges are kept with roles, but count as part of the object: otherwise all
+/// tables of one user would conflict.
+///
+/// Only the change that has committed first is enumerated, and the other is probed. A long
+/// migration therefore pays for each concurrent commit only what that commit touches. Immutable.
 final class CatalogChange {
-  private static final int ROLES = -1;
-  private static final int DATABASES = -2;
-
   private final CatalogSnapshot before;
   private final CatalogSnapshot after;
-
-  /// Objects that are made, changed or gone, or whose owner or privileges are others.
-  private final SortedSet<Integer> touched = new TreeSet<>();
-
-  /// Tables that are only written as their next version, see {@link Concerned}.
-  private final Set<Integer> renewed = new HashSet<>();
-
-  /// One that is changed in what may bear on any object; null if none is.
-  private @Nullable RoleDescriptor sweeping;
-
-  /// @param within the id of a schema or a database, or what stands for the names of roles or of
-  ///   databases
-  private record Name(int within, String name) {}
+  private final List<Difference> roles;
 
   CatalogChange(CatalogSnapshot from, CatalogSnapshot to) {
     this.before = from.whole();
     this.after = to.whole();
-    Difference.between(before, after)
-        .forEach(each -> note(each.latest().id(), each.old(), each.now()));
+    this.roles =
+        Stream.concat(before.roles().stream(), after.roles().stream())
+            .map(Descriptor::id)
+            .distinct()
+            .map(id -> new Difference(before.find(id), after.find(id)))
+            .filter(each -> !Objects.equals(each.old(), each.now()))
+            .toList();
   }
 
-  private void note(int id, @Nullable Descriptor old, @Nullable Descriptor now) {
-    if (old instanceof RoleDescriptor was) {
-      if (now instanceof RoleDescriptor is && was.withoutObjects().equals(is.withoutObjects())) {
-        touched.addAll(objectsBetween(was, is));
-      } else {
-        sweeping = was;
+  /// Returns a role that is changed in a way that may affect any object; null if none is.
+  private @Nullable Descriptor globalRoleChange() {
+    for (Difference change : roles) {
+      boolean local =
+          change.now() instanceof RoleDescriptor is
+              && (change.old() instanceof RoleDescriptor was
+                  ? was.withoutObjects().equals(is.withoutObjects())
+                  : is.defaults().isEmpty());
+      if (!local) {
+        return change.old() == null ? change.now() : change.old();
       }
-    } else if (old instanceof TableDescriptor was
-        && now instanceof TableDescriptor is
-        && was.unversioned().equals(is.unversioned())) {
-      renewed.add(id);
-    } else {
-      touched.add(id);
     }
-    if (old == null && now instanceof RoleDescriptor made) {
-      touched.addAll(objectsBetween(made.withoutObjects(), made));
-      sweeping = made.defaults().isEmpty() ? sweeping : made;
-    }
+    return null;
   }
 
-  /// Returns those that one of two roles owns and the other does not, or may use otherwise.
-  private static List<Integer> objectsBetween(RoleDescriptor one, RoleDescriptor other) {
-    return Stream.of(one, other)
-        .flatMap(
-            role -> Stream.of(role.owns(), role.privileges().keySet(), role.forgone().keySet()))
-        .flatMap(Set::stream)
-        .distinct()
-        .filter(id ->
-            one.owns().contains(id) != other.owns().contains(id)
-                || !one.forgoneOn(id).equals(other.forgoneOn(id))
-                || !allowed(one, id).equals(allowed(other, id)))
-        .toList();
+  /// Returns whether an object is created, changed or dropped, or has another owner or other
+  /// privileges. A table that only has a new version is not; see {@link Concerned}.
+  private boolean touches(int id) {
+    Descriptor old = before.find(id);
+    Descriptor now = after.find(id);
+    boolean same =
+        (old instanceof TableDescriptor was && now instanceof TableDescriptor is)
+            ? was.unversioned().equals(is.unversioned())
+            : old instanceof RoleDescriptor || Objects.equals(old, now);
+    return !same
+        || Lists.any(roles, role -> !role.oldRole().grantOn(id).equals(role.newRole().grantOn(id)));
   }
 
-  private static Set<Privilege> allowed(RoleDescriptor role, int object) {
-    return role.privileges().getOrDefault(object, Set.of());
+  /// Returns the objects that it touches, and the tables that only have a new version.
+  private SortedSet<Integer> changedObjects() {
+    SortedSet<Integer> ids = new TreeSet<>();
+    for (Difference change : Difference.between(before, after)) {
+      if (!(change.old() instanceof RoleDescriptor)) {
+        ids.add(change.latest().id());
+      }
+    }
+    roles.forEach(role -> ids.addAll(role.oldRole().objectsDifferingIn(role.newRole())));
+    return ids;
   }
 
   /// Requires that this can be put on top of one that has committed.
   ///
-  /// @param written the ids of all that this would store, be it changed or not
+  /// @param written tells the ids of all that this would store, be it changed or not
   /// @throws SqlError 40001, with what is in the way
-  void requireIndependentOf(CatalogChange first, Set<Integer> written) {
-    RoleDescriptor role = first.sweeping == null ? sweeping : first.sweeping;
-    if (role != null) {
-      throw lost(
-          "One of the transactions changes role \"%s\", which may affect all objects.",
-          role.name());
+  void requireIndependentOf(CatalogChange first, Predicate<Integer> written) {
+    for (CatalogChange change : List.of(first, this)) {
+      Descriptor role = change.globalRoleChange();
+      if (role != null) {
+        throw lost(
+            "One of the transactions changes role \"%s\", which may affect all objects.",
+            role.name());
+      }
     }
-    Set<Integer> mine = new TreeSet<>(touched);
-    written.stream().filter(id -> !(before.find(id) instanceof RoleDescriptor)).forEach(mine::add);
-    for (int id : mine) {
-      if (first.touched.contains(id) || first.renewed.contains(id)) {
+    Predicate<Integer> mine =
+        id -> touches(id) || (written.test(id) && !(before.find(id) instanceof RoleDescriptor));
+    Set<Integer> changed = first.changedObjects();
+    for (int id : changed) {
+      if (mine.test(id)) {
         throw lost("Both change \"%s\".", nameOf(id, first));
       }
     }
-    for (int id : restingOn(mine)) {
-      if (first.touched.contains(id)) {
+    List<Integer> touched = changed.stream().filter(first::touches).toList();
+    for (int id : touched) {
+      if (Lists.any(new Dependencies(before).on(id), mine)
+          || Lists.any(new Dependencies(after).on(id), mine)) {
         throw lost("It changed \"%s\", which this transaction depends on.", nameOf(id, first));
       }
     }
-    for (int id : first.restingOn(first.touched)) {
-      if (mine.contains(id)) {
+    for (int id : first.dependenciesOf(touched)) {
+      if (mine.test(id)) {
         throw lost(
             "This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
       }
     }
-    Set<Name> taken = first.names().collect(Collectors.toSet());
-    Name twice = names().filter(taken::contains).findFirst().orElse(null);
-    if (twice != null) {
-      throw lost("Both transactions use the name \"%s\".", twice.name());
+    touched.stream()
+        .flatMap(id -> Stream.ofNullable(first.after.find(id)))
+        .flatMap(object -> ObjectName.of(object).stream())
+        .forEach(this::requireUnused);
+  }
+
+  private void requireUnused(ObjectName name) {
+    if (Lists.any(after.holders(name), holder -> touches(holder.id()))) {
+      throw lost("Both transactions use the name \"%s\".", name.name());
     }
   }
 
@@ -133,50 +138,29 @@ final class CatalogChange {
         .orElse("object " + id);
   }
 
-  private Set<Integer> restingOn(Set<Integer> ids) {
+  private Set<Integer> dependenciesOf(List<Integer> ids) {
     Set<Integer> all = new TreeSet<>(new Dependencies(before).of(ids));
     all.addAll(new Dependencies(after).of(ids));
     return all;
   }
 
-  /// Returns those that touched objects have now.
-  private Stream<Name> names() {
-    return touched.stream()
-        .flatMap(id -> Stream.ofNullable(after.find(id)))
-        .flatMap(object -> names(object).stream());
-  }
-
-  private static List<Name> names(Descriptor object) {
-    int within =
-        switch (object) {
-          case Relation relation -> relation.schema();
-          case OwnType type -> type.schema();
-          case FunctionDescriptor function -> -function.schema();
-          case RoleDescriptor _ -> ROLES;
-          case DatabaseDescriptor _ -> DATABASES;
-          case SchemaDescriptor schema -> schema.database();
-        };
-    List<Name> names = new ArrayList<>(List.of(new Name(within, object.name())));
-    if (object instanceof TableDescriptor table) {
-      table.indexes().forEach(index -> names.add(new Name(within, index.name())));
+  /// Returns the result of an independent change with this committed one applied as well.
+  CatalogSnapshot appliedTo(CatalogSnapshot other) {
+    List<Descriptor> written = new ArrayList<>();
+    List<Integer> removed = new ArrayList<>();
+    for (Difference change : Difference.between(before, after)) {
+      if (change.now() == null) {
+        removed.add(change.latest().id());
+      } else if (other.find(change.latest().id()) instanceof RoleDescriptor role) {
+        RoleDescriptor merged = role;
+        for (int object : change.oldRole().objectsDifferingIn(change.newRole())) {
+          merged = merged.with(change.newRole().grantOn(object));
+        }
+        written.add(merged);
+      } else {
+        written.add(change.latest());
+      }
     }
-    return names;
-  }
-
-  /// Returns what is to be stored in the place of an object that this has written, on top of an
-  /// independent change: a role keeps what that has given it or taken from it.
-  Descriptor over(CatalogChange first, Descriptor written) {
-    if (!(written instanceof RoleDescriptor mine
-        && before.find(mine.id()) instanceof RoleDescriptor old
-        && first.after.find(mine.id()) instanceof RoleDescriptor theirs)) {
-      return written;
-    }
-    RoleDescriptor merged = mine;
-    for (int id : objectsBetween(old, theirs)) {
-      merged = merged.with(id, allowed(theirs, id)).forgoing(id, theirs.forgoneOn(id));
-      merged =
-          theirs.owns().contains(id) ? merged.owning(Set.of(id)) : merged.disowning(Set.of(id));
-    }
-    return merged;
+    return other.at(after.version(), after.storedBytes, written, removed);
   }
 }

@@ -32,7 +32,12 @@ public enum CatalogIndex {
   /// See `sql.table.MovedRows`.
   MOVED_ROWS(17),
   /// See {@link AdvisoryLockStore}.
-  ADVISORY_WAITS(18);
+  ADVISORY_WAITS(18),
+  /// See {@link ChangeLog}, also for the next.
+  CATALOG_LOG(19),
+  STATISTICS_LOG(20),
+  /// See `sql.statistics.StatisticsStore`.
+  STATISTICS_VERSION(21);
 
   /// Number of the table that the catalog is.
   private static final int TABLE = 1;

@@ -17,7 +17,11 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 11;
+  private static final int NEWEST = 11;
+
+  /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
+  /// from writers.
+  public static final int INCREMENTAL = 12;
 
   private static final int NESTED_TYPES = 11;
   private static final int EXTENSIONS = 11;
@@ -52,7 +56,7 @@ public final class CatalogLevel {
     if (needsDatabases(after) && !hasDatabases(storage, before)) {
       throw tooLow();
     }
-    require(storage, before, after.whole().all());
+    require(storage, before, Difference.written(Difference.between(before.whole(), after.whole())));
   }
 
   /// Requires that they can work with some objects of a database.

@@ -2,7 +2,6 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RelationDescriptor;
-import io.halcyon.sql.catalog.RelationNames.Name;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
@@ -10,24 +9,25 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One version of the catalog: the {@link #whole} of it, or what is seen {@link #in} one database,
 /// namely its own objects, the roles and the databases. Ids are the cluster's, so that the whole
 /// needs no database to find something by one; its names of schemas are the first database's.
+///
+/// Versions and scopes share their {@link CatalogObjects}, so deriving one costs only what changes.
 ///
 /// Immutable, but for what it works out when it is asked.
 public final class CatalogSnapshot {
@@ -41,14 +41,9 @@ public final class CatalogSnapshot {
   // Of the version as it was loaded, whatever has been put in since.
   final long storedBytes;
   private final int scope;
-  private final NavigableMap<Integer, Descriptor> everything;
-  private final NavigableMap<Integer, Descriptor> byId;
-  private final Map<String, DatabaseDescriptor> databases = new LinkedHashMap<>();
-  private final Map<String, SchemaDescriptor> schemas = new HashMap<>();
-  private final Map<String, RoleDescriptor> roles = new LinkedHashMap<>();
-  private final RelationNames names;
-  private final Map<Name, OwnType> types;
-  private final Map<Integer, SqlType> ownTypes;
+  private final CatalogObjects objects;
+  private volatile @Nullable List<Descriptor> all;
+  private volatile @Nullable List<RoleDescriptor> roles;
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
   // The same version in other scopes, as far as they were asked for; all of them share this.
@@ -62,111 +57,26 @@ public final class CatalogSnapshot {
   }
 
   CatalogSnapshot(long version, Collection<Descriptor> descriptors, long storedBytes) {
-    this(
-        version,
-        storedBytes,
-        completed(new TreeMap<>(), descriptors),
-        CLUSTER,
-        new ConcurrentHashMap<>());
+    this(version, storedBytes, CatalogObjects.of(descriptors), CLUSTER, new ConcurrentHashMap<>());
   }
 
   private CatalogSnapshot(
       long version,
       long storedBytes,
-      NavigableMap<Integer, Descriptor> everything,
+      CatalogObjects objects,
       int scope,
       Map<Integer, CatalogSnapshot> scopes) {
     this.version = version;
     this.storedBytes = storedBytes;
     this.scope = scope;
-    this.everything = everything;
+    this.objects = objects;
     this.scopes = scopes;
-    this.byId = new TreeMap<>(everything);
-    this.names = new RelationNames();
-    this.types = new HashMap<>();
-    this.ownTypes = new HashMap<>();
-    if (scope != CLUSTER) {
-      byId.values().removeIf(object -> !isSeenIn(scope, object));
-    }
-    byId.values().forEach(this::fileEnum);
-    byId.values().forEach(this::fileDomain);
-    byId.values().forEach(this::fileComposite);
-    byId.replaceAll((_, descriptor) -> resolved(descriptor));
-    byId.values().forEach(names::add);
-    byId.values().forEach(this::file);
-    this.routines = new Routines(this, byId.values());
-  }
-
-  /// Takes over from an earlier one all but some objects, on none of which others' places or types
-  /// depend.
-  private CatalogSnapshot(
-      long version,
-      long storedBytes,
-      NavigableMap<Integer, Descriptor> everything,
-      CatalogSnapshot earlier,
-      Set<Integer> changed) {
-    this.version = version;
-    this.storedBytes = storedBytes;
-    this.scope = earlier.scope;
-    this.everything = everything;
-    this.scopes = new ConcurrentHashMap<>();
-    this.byId = new TreeMap<>(earlier.byId);
-    this.names = new RelationNames(earlier.names);
-    this.types = earlier.types;
-    this.ownTypes = earlier.ownTypes;
-    changed.forEach(id -> names.remove(byId.remove(id)));
-    for (int id : changed) {
-      Descriptor now = everything.get(id);
-      if (now != null && (scope == CLUSTER || isSeenIn(scope, now))) {
-        byId.put(id, resolved(now));
-        names.add(byId.get(id));
-      }
-    }
-    byId.values().forEach(this::file);
-    this.routines = new Routines(this, byId.values());
-  }
-
-  private Descriptor resolved(Descriptor object) {
-    return object instanceof TableDescriptor table ? table.resolved(ownTypes::get) : object;
-  }
-
-  /// Puts objects in, and those that are there without being stored.
-  private static NavigableMap<Integer, Descriptor> completed(
-      NavigableMap<Integer, Descriptor> all, Collection<Descriptor> more) {
-    more.forEach(object -> all.put(object.id(), object));
-    List.of(
-            DatabaseDescriptor.FIRST,
-            RoleDescriptor.PUBLIC,
-            RoleDescriptor.FIRST,
-            RoleDescriptor.KEY_VALUE)
-        .forEach(object -> all.putIfAbsent(object.id(), object));
-    if (all.get(DatabaseDescriptor.FIRST_ID) instanceof DatabaseDescriptor first
-        && first.impliesPublic()) {
-      all.putIfAbsent(SchemaDescriptor.PUBLIC.id(), SchemaDescriptor.PUBLIC);
-    }
-    return all;
-  }
-
-  private boolean isSeenIn(int database, Descriptor object) {
-    int own = databaseOf(object);
-    return own == database || own == CLUSTER;
+    this.routines = new Routines(this);
   }
 
   /// Returns the id of the database that an object is in; {@link #CLUSTER} for roles and databases.
   public int databaseOf(Descriptor object) {
-    return switch (object) {
-      case SchemaDescriptor schema -> schema.database();
-      case Relation relation -> databaseOfSchema(relation.schema());
-      case OwnType type -> databaseOfSchema(type.schema());
-      case FunctionDescriptor function -> databaseOfSchema(function.schema());
-      case RoleDescriptor _, DatabaseDescriptor _ -> CLUSTER;
-    };
-  }
-
-  private int databaseOfSchema(int id) {
-    return everything.get(id) instanceof SchemaDescriptor schema
-        ? schema.database()
-        : DatabaseDescriptor.FIRST_ID;
+    return objects.databaseOf(object);
   }
 
   /// Returns this version as the sessions of a database see it; the same object each time.
@@ -176,7 +86,7 @@ public final class CatalogSnapshot {
     if (database == scope) {
       return this;
     }
-    if (database != CLUSTER && !(byId.get(database) instanceof DatabaseDescriptor)) {
+    if (database != CLUSTER && !(find(database) instanceof DatabaseDescriptor)) {
       throw new SqlError(
               SqlState.INVALID_CATALOG_NAME,
               "database with OID %d does not exist".formatted(database))
@@ -184,7 +94,7 @@ public final class CatalogSnapshot {
     }
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(
-        database, _ -> new CatalogSnapshot(version, storedBytes, everything, database, scopes));
+        database, _ -> new CatalogSnapshot(version, storedBytes, objects, database, scopes));
   }
 
   /// Returns this version with the objects of all databases.
@@ -194,7 +104,7 @@ public final class CatalogSnapshot {
 
   /// Returns the database whose schemas names mean.
   public DatabaseDescriptor database() {
-    return (DatabaseDescriptor) Objects.requireNonNull(byId.get(databaseId()));
+    return (DatabaseDescriptor) Objects.requireNonNull(find(databaseId()));
   }
 
   private int databaseId() {
@@ -205,7 +115,7 @@ public final class CatalogSnapshot {
   public @Nullable DatabaseDescriptor database(String name) {
     return name.equals(DatabaseDescriptor.MAINTENANCE_NAME)
         ? whole().database()
-        : databases.get(name);
+        : named(DatabaseDescriptor.class, ObjectName.DATABASES, name);
   }
 
   /// Returns the database of a name.
@@ -228,57 +138,7 @@ public final class CatalogSnapshot {
   }
 
   public Collection<DatabaseDescriptor> databases() {
-    return Collections.unmodifiableCollection(databases.values());
-  }
-
-  private void fileEnum(Descriptor descriptor) {
-    if (descriptor instanceof EnumDescriptor listed) {
-      file(listed, listed.type());
-    }
-  }
-
-  private void fileDomain(Descriptor descriptor) {
-    if (descriptor instanceof DomainDescriptor domain) {
-      types.put(new Name(domain.schema(), domain.name()), domain);
-      SqlType type = domain.type(type(domain.type()), schemaName(domain.schema()));
-      ownTypes.put(domain.id(), type);
-      SqlType array = DomainDescriptor.arrayOf(type);
-      if (array != null) {
-        ownTypes.put(array.declaredOid(), array);
-      }
-    }
-  }
-
-  /// Files the types of its fields first, which may have been made later.
-  private void fileComposite(@Nullable Descriptor descriptor) {
-    if (descriptor instanceof CompositeDescriptor composite
-        && !ownTypes.containsKey(composite.id())) {
-      for (CompositeDescriptor.Attribute attribute : composite.attributes()) {
-        if (findType(attribute.type()) == null) {
-          // That of an array follows that of its elements.
-          fileComposite(byId.getOrDefault(attribute.type(), byId.get(attribute.type() - 1)));
-        }
-      }
-      file(composite, composite.type(this::type));
-    }
-  }
-
-  private void file(OwnType own, SqlType type) {
-    types.put(new Name(own.schema(), own.name()), own);
-    ownTypes.put(type.oid(), type);
-    ownTypes.put(type.arrayOid(), Objects.requireNonNull(Types.arrayOf(type)));
-  }
-
-  private void file(Descriptor descriptor) {
-    if (descriptor instanceof DatabaseDescriptor database) {
-      databases.put(database.name(), database);
-    }
-    if (descriptor instanceof SchemaDescriptor schema && isSeenIn(databaseId(), schema)) {
-      schemas.put(schema.name(), schema);
-    }
-    if (descriptor instanceof RoleDescriptor role) {
-      roles.put(role.name(), role);
-    }
+    return ofKind(DatabaseDescriptor.class, CLUSTER);
   }
 
   public long version() {
@@ -287,54 +147,139 @@ public final class CatalogSnapshot {
 
   /// Returns the same version with objects put in, new or in the place of others, and some gone.
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
-    return changed(version, storedBytes, written, removed);
+    return at(version, storedBytes, written, removed);
   }
 
-  /// Returns the whole of the version after this one.
-  CatalogSnapshot next(Collection<Descriptor> written, Collection<Integer> removed, long bytes) {
-    return whole().changed(version + 1, bytes, written, removed);
-  }
-
-  private CatalogSnapshot changed(
+  /// As {@link #with}, but as another committed version.
+  CatalogSnapshot at(
       long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
-    NavigableMap<Integer, Descriptor> all = new TreeMap<>(everything);
-    removed.forEach(all::remove);
-    completed(all, written);
-    Set<Integer> ids = new HashSet<>(removed);
-    written.forEach(object -> ids.add(object.id()));
-    return names.anyTwice()
-            || Lists.any(ids, id -> bearsOnOthers(everything.get(id)) || bearsOnOthers(all.get(id)))
-        ? new CatalogSnapshot(newVersion, bytes, all, scope, new ConcurrentHashMap<>())
-        : new CatalogSnapshot(newVersion, bytes, all, this, ids);
+    return new CatalogSnapshot(
+        newVersion, bytes, objects.with(written, removed), scope, new ConcurrentHashMap<>());
   }
 
-  private static boolean bearsOnOthers(@Nullable Descriptor object) {
-    return object instanceof OwnType
-        || object instanceof SchemaDescriptor
-        || object instanceof DatabaseDescriptor;
+  /// Returns the ids of all objects, in any database, that may differ in another version.
+  public List<Integer> changedIds(CatalogSnapshot other) {
+    return objects.diff(other.objects);
   }
 
-  /// Returns whether a name in a schema is that of several relations or indexes.
-  public boolean hasNameTwice() {
-    return names.anyTwice();
+  /// Returns how many objects this version and those that share objects with it have indexed,
+  /// compared or listed: a measure of work that does not depend on the machine.
+  public long objectsVisited() {
+    return objects.visited();
+  }
+
+  /// Returns the visible objects under a key, by id.
+  List<Descriptor> lookUp(Lookup lookup, int key) {
+    List<Descriptor> found = objects.lookUp(lookup, key);
+    found.removeIf(object -> find(object.id()) == null);
+    return found;
+  }
+
+  /// Returns the ids of the databases whose objects are visible.
+  List<Integer> visibleDatabases() {
+    return scope == CLUSTER ? databases().stream().map(Descriptor::id).toList() : List.of(scope);
+  }
+
+  /// Returns the visible schemas, functions or types of a class, by id.
+  public <D extends Descriptor> List<D> ofKind(Class<D> kind) {
+    return visibleDatabases().stream()
+        .flatMap(database -> ofKind(kind, database).stream())
+        .sorted(Comparator.comparingInt(Descriptor::id))
+        .toList();
+  }
+
+  private <D> List<D> ofKind(Class<D> kind, int database) {
+    return only(kind, lookUp(Lookup.KIND, Lookup.hash(database, kind.getName())));
+  }
+
+  boolean hasFunctions() {
+    return Lists.any(
+        visibleDatabases(),
+        database ->
+            objects.hasAny(Lookup.KIND, Lookup.hash(database, FunctionDescriptor.class.getName())));
+  }
+
+  static <D> List<D> only(Class<D> kind, List<Descriptor> found) {
+    return Lists.map(Lists.filter(found, kind::isInstance), kind::cast);
+  }
+
+  /// Returns the objects that have a name, themselves or for an index, by id.
+  List<Descriptor> holders(ObjectName name) {
+    return Lists.filter(
+        lookUp(Lookup.NAME, Lookup.hash(name.within(), name.name())),
+        object -> ObjectName.of(object).contains(name));
+  }
+
+  /// Of two with one name, which old releases allowed, the younger has it.
+  private <D> @Nullable D named(Class<D> kind, int within, String name) {
+    for (Descriptor object : lookUp(Lookup.NAME, Lookup.hash(within, name)).reversed()) {
+      if (kind.isInstance(object)
+          && object.name().equals(name)
+          && ObjectName.within(object) == within) {
+        return kind.cast(object);
+      }
+    }
+    return null;
+  }
+
+  /// Returns the relations that have a name in a schema, themselves or for an index.
+  public List<Descriptor> relationsNamed(int schema, String name) {
+    return Lists.filter(holders(new ObjectName(schema, name)), Relation.class::isInstance);
+  }
+
+  /// Returns the relations, types and functions of a schema, by id.
+  public List<Descriptor> inSchema(int schema) {
+    return Lists.filter(
+        lookUp(Lookup.REFERENCE, schema), object -> Math.abs(ObjectName.within(object)) == schema);
+  }
+
+  /// Returns the session's temporary schema, if it has one, and the objects in it.
+  public List<Descriptor> temporary() {
+    int schema = SchemaDescriptor.TEMPORARY.id();
+    return Stream.concat(Stream.ofNullable(find(schema)), inSchema(schema).stream()).toList();
+  }
+
+  /// Returns the objects that may have an index, constraint or storage number of an id.
+  public List<Descriptor> withPart(int id) {
+    return lookUp(Lookup.PART, id);
+  }
+
+  /// See {@link Dependents#of}; none if there is no such object.
+  public List<Descriptor> dependents(int id) {
+    Descriptor object = find(id);
+    return object == null ? List.of() : new Dependents(this).of(object);
   }
 
   /// Returns whether a table or an index is stored under a number.
   public boolean leadsTo(int storage) {
-    return all().stream()
+    return withPart(storage).stream()
         .anyMatch(descriptor ->
             descriptor instanceof TableDescriptor table
                 && (table.storage() == storage
                     || table.indexes().stream().anyMatch(i -> i.storage() == storage)));
   }
 
-  /// Returns all objects that are seen, by id.
+  /// Returns all objects that are seen, by id. Not for DDL, whose cost must not grow with them.
   public Collection<Descriptor> all() {
-    return byId.values();
+    List<Descriptor> known = all;
+    if (known == null) {
+      known =
+          Stream.concat(Stream.of(CLUSTER), visibleDatabases().stream())
+              .flatMap(database -> objects.lookUp(Lookup.DATABASE, database).stream())
+              .sorted(Comparator.comparingInt(Descriptor::id))
+              .toList();
+      all = known;
+    }
+    objects.visit(known.size());
+    return known;
   }
 
   public @Nullable Descriptor find(int id) {
-    return byId.get(id);
+    CatalogObjects.Placed placed = objects.placed(id);
+    return placed != null
+            && (scope == CLUSTER || placed.database() == scope || placed.database() == CLUSTER)
+        ? placed.object()
+        : null;
   }
 
   public Routines routines() {
@@ -342,26 +287,31 @@ public final class CatalogSnapshot {
   }
 
   public @Nullable SchemaDescriptor schema(String name) {
-    return schemas.get(name);
+    return named(SchemaDescriptor.class, databaseId(), name);
   }
 
   public @Nullable RoleDescriptor role(String name) {
-    return roles.get(name);
+    return named(RoleDescriptor.class, ObjectName.ROLES, name);
   }
 
   /// Returns the role whose rights everybody has.
   public RoleDescriptor everybody() {
-    return roles.getOrDefault(RoleDescriptor.PUBLIC.name(), RoleDescriptor.PUBLIC);
+    return Objects.requireNonNullElse(role(RoleDescriptor.PUBLIC.name()), RoleDescriptor.PUBLIC);
   }
 
   /// Returns all roles, {@link #everybody} among them.
   public Collection<RoleDescriptor> roles() {
-    return Collections.unmodifiableCollection(roles.values());
+    List<RoleDescriptor> known = roles;
+    if (known == null) {
+      known = List.copyOf(ofKind(RoleDescriptor.class, CLUSTER));
+      roles = known;
+    }
+    return known;
   }
 
   /// Returns the owner of an object. What nobody owns is the first role's.
   public RoleDescriptor owner(int object) {
-    for (RoleDescriptor role : roles.values()) {
+    for (RoleDescriptor role : roles()) {
       if (role.owns().contains(object)) {
         return role;
       }
@@ -371,27 +321,32 @@ public final class CatalogSnapshot {
 
   /// Returns the name of a schema that is there.
   public String schemaName(int id) {
-    return byId.get(id) instanceof SchemaDescriptor schema ? schema.name() : "?";
+    return find(id) instanceof SchemaDescriptor schema ? schema.name() : "?";
   }
 
   public @Nullable Relation relation(int schema, String name) {
-    return names.relation(new Name(schema, name));
+    return named(Relation.class, schema, name);
   }
 
   /// Returns the table that has an index of a name.
   public @Nullable TableDescriptor tableOfIndex(int schema, String name) {
-    return names.tableOfIndex(new Name(schema, name));
+    for (Descriptor object : relationsNamed(schema, name).reversed()) {
+      if (object instanceof TableDescriptor table && table.index(name) != null) {
+        return table;
+      }
+    }
+    return null;
   }
 
   /// Returns the type of a name that users have made; null if there is none.
   public @Nullable OwnType ownType(int schema, String name) {
-    return types.get(new Name(schema, name));
+    return named(OwnType.class, schema, name);
   }
 
   /// Returns the tables with columns of a type, or of what is made of it.
   public List<TableDescriptor> having(OwnType type) {
     List<TableDescriptor> having = new ArrayList<>();
-    for (Descriptor other : all()) {
+    for (Descriptor other : new Dependents(this).of(type)) {
       if (other instanceof TableDescriptor table && table.columns().stream().anyMatch(type::isOf)) {
         having.add(table);
       }
@@ -405,7 +360,24 @@ public final class CatalogSnapshot {
       return RowTypes.find(oid, this);
     }
     SqlType builtIn = Types.find(oid);
-    return builtIn == null ? ownTypes.get(oid) : builtIn;
+    CatalogObjects.ResolvedType own = builtIn == null ? objects.type(oid) : null;
+    return own == null || find(own.definition()) == null ? builtIn : own.type();
+  }
+
+  /// Returns the user-defined type that an OID means, or arrays of which it means; else null.
+  public @Nullable OwnType definitionOf(int oid) {
+    CatalogObjects.ResolvedType own = objects.type(oid);
+    return own == null ? null : (OwnType) find(own.definition());
+  }
+
+  /// Returns the types and functions of a database that texts may name, by id.
+  List<Descriptor> namedIn(List<String> texts, int database) {
+    Map<Integer, Descriptor> found = new TreeMap<>();
+    for (String word : Words.in(texts)) {
+      lookUp(Lookup.NAME_WORD, Lookup.hash(database, word))
+          .forEach(each -> found.put(each.id(), each));
+    }
+    return found.values().stream().filter(each -> databaseOf(each) == database).toList();
   }
 
   /// Returns a type that is there.
@@ -415,7 +387,7 @@ public final class CatalogSnapshot {
 
   /// Returns a table that is there.
   public TableDescriptor table(int id) {
-    if (byId.get(id) instanceof TableDescriptor table) {
+    if (find(id) instanceof TableDescriptor table) {
       return table;
     }
     throw new IllegalArgumentException("no table " + id);
@@ -435,7 +407,7 @@ public final class CatalogSnapshot {
   /// Returns the sequences that belong to columns of a table.
   public List<SequenceDescriptor> sequencesOf(int table) {
     List<SequenceDescriptor> owned = new ArrayList<>();
-    for (Descriptor other : all()) {
+    for (Descriptor other : lookUp(Lookup.REFERENCE, table)) {
       if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == table) {
         owned.add(sequence);
       }
@@ -450,7 +422,7 @@ public final class CatalogSnapshot {
 
   /// Returns the tables with foreign keys that refer to a table.
   public List<TableDescriptor> referring(int table) {
-    return names.referring(table);
+    return only(TableDescriptor.class, lookUp(Lookup.FOREIGN_KEY, table));
   }
 
   /// Returns the tables that foreign keys may lead to when the rows of one change, itself included.
@@ -468,8 +440,9 @@ public final class CatalogSnapshot {
 
   /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
   public boolean taken(int schema, String name) {
-    Name wanted = new Name(schema, name);
-    return names.has(wanted) || types.get(wanted) instanceof CompositeDescriptor;
+    return Lists.any(
+        holders(new ObjectName(schema, name)),
+        each -> each instanceof Relation || each instanceof CompositeDescriptor);
   }
 
   /// Returns a relation as the binder sees it.

@@ -5,20 +5,19 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// ordinary transactions. So a change of the schema commits, or does not, together with the data
 /// that is written beside it.
 ///
-/// Keys: `table 1 | index 1 | id`, with the object as JSON; `table 1 | index 2`, with the version
-/// (8 bytes), which every change locks and writes when it commits, so that two cannot pass each
-/// other, and behind it the ids that the last change has written or removed (4 bytes each), unless
-/// they are many; `table 1 | index 3`, with the next id (4 bytes). For the others see {@link
-/// CatalogIndex}. Stateless.
+/// Keys: `table 1 | index 1 | id`, with the object as JSON (see {@link CatalogRows}); `table 1 |
+/// index 2`, with the version (8 bytes), which every change locks and writes when it commits, so
+/// that two cannot pass each other, and behind it the ids that the last change has written or
+/// removed (4 bytes each), unless they are many or grants have changed; `table 1 | index 3`, with
+/// the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
 public final class CatalogStore {
 
   static final ObjectMapper JSON =
@@ -43,12 +42,13 @@ public final class CatalogStore {
   /// Stands before the JSON of an object that an earlier release must not read: it would pass over
   /// the fields that it does not know, and so take an inverted index for an ordered one when it
   /// restores a backup.
-  private static final String NEEDS_LEVEL = "needs_level_";
+  static final String NEEDS_LEVEL = "needs_level_";
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
-  /// Transactions without a lease read the version, and these with it.
-  private static final int CHANGED_IDS_MAX = 64;
+  static final ChangeLog LOG = new ChangeLog(CatalogIndex.CATALOG_LOG);
+
+  private static final int PAGE = 500;
 
   private CatalogStore() {}
 
@@ -75,53 +75,67 @@ public final class CatalogStore {
   /// Reads the whole catalog as a transaction sees it.
   public static CatalogSnapshot load(StorageTransaction transaction) {
     long version = version(transaction);
-    List<Descriptor> descriptors = new ArrayList<>();
-    long[] bytes = {0};
+    CatalogRows rows = new CatalogRows(null);
     PrefixScan.forEach(
-        transaction,
-        CatalogIndex.OBJECTS.key().toBytes(),
-        (_, value) -> {
-          bytes[0] += value.length;
-          descriptors.add(parse(value));
-        });
-    return new CatalogSnapshot(version, descriptors, bytes[0]);
+        transaction, CatalogIndex.OBJECTS.key().toBytes(), (_, value) -> rows.add(value));
+    return new CatalogSnapshot(version, rows.objects(), rows.bytes());
   }
 
-  /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Of the version
-  /// after a known one only what has changed is read and parsed.
+  /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Only the rows
+  /// that differ from a known version are read, if the log still tells which they are.
   ///
-  /// @param known the whole of any committed version
-  public static CatalogSnapshot load(StorageTransaction transaction, CatalogSnapshot known) {
+  /// @param known the whole of any committed version, older or newer
+  public static CatalogSnapshot load(
+      Storage storage, StorageTransaction transaction, CatalogSnapshot known) {
     byte[] value = transaction.getValidated(versionKey());
     long version = version(value);
     if (version == known.version()) {
       return known;
     }
-    List<Integer> ids = new ArrayList<>();
-    for (int at = Long.BYTES; value != null && at < value.length; at += Integer.BYTES) {
-      ids.add(ByteBuffer.wrap(value).getInt(at));
+    SortedSet<Long> changed;
+    if (version == known.version() + 1 && value != null && value.length > Long.BYTES) {
+      changed = new TreeSet<>();
+      for (int at = Long.BYTES; at < value.length; at += Integer.BYTES) {
+        changed.add(CatalogRows.rowId(ByteBuffer.wrap(value).getInt(at), 0));
+      }
+    } else if (known.version() == 0 || storage.level() < CatalogLevel.INCREMENTAL) {
+      changed = null;
+    } else if (version > known.version()) {
+      changed = LOG.between(transaction, known.version(), version);
+    } else {
+      changed =
+          storage.<@Nullable SortedSet<Long>>look(
+              now -> LOG.between(now, version, known.version()));
     }
-    // The first database says what there is without being stored.
-    return version != known.version() + 1
-            || ids.isEmpty()
-            || ids.contains(DatabaseDescriptor.FIRST_ID)
-        ? load(transaction)
-        : next(known, ids, transaction.peek(Lists.map(ids, CatalogStore::objectKey)));
+    return changed == null ? load(transaction) : refresh(transaction, known, version, changed);
   }
 
-  private static CatalogSnapshot next(
-      CatalogSnapshot known, List<Integer> ids, List<byte @Nullable []> stored) {
-    List<Descriptor> written = new ArrayList<>();
-    long bytes = known.storedBytes;
-    for (int i = 0; i < ids.size(); i++) {
-      Descriptor old = known.find(ids.get(i));
-      byte[] now = stored.get(i);
-      bytes += (now == null ? 0 : now.length) - (old == null ? 0 : format(old).length);
-      if (now != null) {
-        written.add(parse(now));
+  private static CatalogSnapshot refresh(
+      StorageTransaction transaction,
+      CatalogSnapshot known,
+      long version,
+      SortedSet<Long> changed) {
+    // The first database says whether its schema `public` exists without being stored.
+    if (changed.contains(CatalogRows.rowId(DatabaseDescriptor.FIRST_ID, 0))) {
+      changed.add(CatalogRows.rowId(SchemaDescriptor.PUBLIC.id(), 0));
+    }
+    CatalogRows rows = new CatalogRows(known);
+    List<Long> all = List.copyOf(changed);
+    for (int from = 0; from < all.size(); from += PAGE) {
+      List<Long> page = all.subList(from, Math.min(all.size(), from + PAGE));
+      List<byte @Nullable []> values = transaction.peek(Lists.map(page, CatalogRows::key));
+      for (int i = 0; i < page.size(); i++) {
+        byte[] value = values.get(i);
+        if (value != null) {
+          rows.add(value);
+        } else if (CatalogRows.isGrant(page.get(i))) {
+          rows.addAbsentGrant(page.get(i));
+        }
       }
     }
-    return known.next(written, ids, bytes);
+    List<Integer> ids = all.stream().map(CatalogRows::objectId).distinct().toList();
+    long replaced = ids.stream().mapToLong(id -> CatalogSize.of(known.find(id))).sum();
+    return known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
   }
 
   /// Returns what a transaction fails with under which the schema was changed.
@@ -141,41 +155,6 @@ public final class CatalogStore {
     return changedMeanwhile()
         .withDetail(detail)
         .withHint("The transaction might succeed if retried.");
-  }
-
-  /// Writes a change, and the version after it. Each table that it concerns is written as its next
-  /// version, also if it is the same otherwise: transactions go by these keys alone
-  /// (docs/adr/0048).
-  ///
-  /// @param before what is replaced, and whose version the transaction has read
-  /// @param written objects that are new or changed
-  /// @param removed ids of objects that are no more
-  public static void write(
-      StorageTransaction transaction,
-      CatalogSnapshot before,
-      List<Descriptor> written,
-      List<Integer> removed) {
-    Set<Integer> changed = new TreeSet<>(removed);
-    for (Descriptor descriptor : written) {
-      transaction.put(objectKey(descriptor.id()), format(descriptor));
-      changed.add(descriptor.id());
-    }
-    for (int id : removed) {
-      transaction.delete(objectKey(id));
-    }
-    CatalogSnapshot after = before.whole().with(written, removed);
-    for (int id : Concerned.tables(before, after)) {
-      if (after.find(id) instanceof TableDescriptor table
-          && table.version() == before.whole().table(id).version()) {
-        transaction.put(objectKey(id), format(table.next()));
-        changed.add(id);
-      }
-    }
-    Set<Integer> told = changed.size() > CHANGED_IDS_MAX ? Set.of() : changed;
-    ByteBuffer next =
-        ByteBuffer.allocate(Long.BYTES + Integer.BYTES * told.size()).putLong(before.version() + 1);
-    told.forEach(next::putInt);
-    transaction.put(versionKey(), next.array());
   }
 
   /// Takes ids for new objects; others who want some wait until the transaction has ended.
@@ -215,11 +194,7 @@ public final class CatalogStore {
 
   /// Returns the key under which an object is stored.
   public static byte[] objectKey(int id) {
-    return CatalogIndex.OBJECTS
-        .key()
-        .appendInt4(id, KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, 0)
-        .toBytes();
+    return CatalogRows.key(CatalogRows.rowId(id, 0));
   }
 
   /// Has the JSON library look at the classes of tables now, which takes a fifth of a second.
@@ -250,14 +225,18 @@ public final class CatalogStore {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
     int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
+    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.INCREMENTAL) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "a catalog object needs cluster version %s: install a newer release"
               .formatted(mark.group(1)));
     }
+    return parse(stored, from, Descriptor.class);
+  }
+
+  static <T> T parse(byte[] stored, int from, Class<T> kind) {
     try {
-      return JSON.readValue(stored, from, stored.length - from, Descriptor.class);
+      return JSON.readValue(stored, from, stored.length - from, kind);
     } catch (IOException e) {
       throw new SqlError(
           SqlState.DATA_CORRUPTED, "an object of the catalog is damaged: " + e.getMessage());

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,28 +20,34 @@ public final class Concerned {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
     SortedSet<Integer> ids = new TreeSet<>();
-    for (Descriptor old : before.all()) {
-      Descriptor now = after.find(old.id());
-      if (old instanceof TableDescriptor) {
-        if (!old.equals(now) || !keysTo(old.id(), before).equals(keysTo(old.id(), after))) {
-          ids.add(old.id());
-        }
-      } else if (old instanceof OwnType type && !old.equals(now)) {
+    for (Difference change : Difference.between(before, after)) {
+      if (change.latest() instanceof TableDescriptor table) {
+        ids.add(table.id());
+        ids.addAll(parents(change));
+      } else if (change.old() instanceof OwnType type) {
         before.having(type).forEach(table -> ids.add(table.id()));
-      } else if (old instanceof RoleDescriptor role && !old.equals(now)) {
-        ids.addAll(lost(role, now, after));
+      } else if (change.old() instanceof RoleDescriptor role) {
+        ids.addAll(lost(role, change.now(), after));
       }
     }
     ids.removeIf(id -> !(before.find(id) instanceof TableDescriptor table) || table.temporary());
     return ids;
   }
 
-  /// Who removes rows must know of all foreign keys that refer to them.
-  private static List<ForeignKeyDescriptor> keysTo(int table, CatalogSnapshot catalog) {
-    return catalog.referring(table).stream()
-        .flatMap(child -> child.foreignKeys().stream())
-        .filter(key -> key.table() == table)
+  /// Returns the tables to which a table has other foreign keys now: deleting rows needs them all.
+  private static List<Integer> parents(Difference change) {
+    return change
+        .versions()
+        .flatMap(child -> ((TableDescriptor) child).foreignKeys().stream())
+        .map(ForeignKeyDescriptor::table)
+        .filter(parent -> !keysTo(parent, change.old()).equals(keysTo(parent, change.now())))
         .toList();
+  }
+
+  private static List<ForeignKeyDescriptor> keysTo(int parent, @Nullable Descriptor child) {
+    return child instanceof TableDescriptor table
+        ? Lists.filter(table.foreignKeys(), key -> key.table() == parent)
+        : List.of();
   }
 
   /// Returns objects with which a role may do less than before; all of them unless that is known.
@@ -53,17 +60,10 @@ public final class Concerned {
         || !now.memberOf().containsAll(old.memberOf())) {
       return ids(after);
     }
-    List<Integer> lost = new ArrayList<>(old.owns());
-    lost.removeAll(now.owns());
-    now.forgone().keySet().stream()
-        .filter(object -> !old.forgoneOn(object).containsAll(now.forgoneOn(object)))
-        .forEach(lost::add);
-    old.privileges()
-        .forEach((object, had) -> {
-          if (!now.privileges().getOrDefault(object, Set.of()).containsAll(had)) {
-            lost.add(object);
-          }
-        });
+    List<Integer> lost =
+        Lists.filter(
+            old.objectsDifferingIn(now),
+            object -> !now.grantOn(object).includes(old.grantOn(object)));
     List<Integer> reached = new ArrayList<>();
     Set<Integer> databases = new HashSet<>();
     for (int id : lost) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,14 +27,9 @@ public final class Dependencies {
       Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private final CatalogSnapshot catalog;
-  private final List<OwnType> types;
-  private final List<FunctionDescriptor> functions;
 
   Dependencies(CatalogSnapshot catalog) {
     this.catalog = catalog;
-    this.functions = catalog.routines().all();
-    this.types =
-        catalog.all().stream().filter(OwnType.class::isInstance).map(OwnType.class::cast).toList();
   }
 
   /// Returns how the query of a view has a relation as a value, whatever that is called by now.
@@ -119,7 +115,23 @@ public final class Dependencies {
     return reached;
   }
 
-  private List<Integer> direct(Descriptor object) {
+  /// The inverse of {@link #of}: returns the objects for which that would contain an id.
+  Set<Integer> on(int target) {
+    Set<Integer> reached = new HashSet<>(Set.of(target));
+    Deque<Integer> left = new ArrayDeque<>(reached);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      for (Descriptor other : catalog.dependents(id)) {
+        if (direct(other).contains(id) && reached.add(other.id())) {
+          left.add(other.id());
+        }
+      }
+    }
+    catalog.referring(target).forEach(child -> reached.add(child.id()));
+    return reached;
+  }
+
+  /// Returns what an object is in or refers to by id, apart from types and foreign keys.
+  static List<Integer> byId(Descriptor object) {
     List<Integer> ids = new ArrayList<>();
     if (object instanceof Relation relation) {
       ids.add(relation.schema());
@@ -135,8 +147,7 @@ public final class Dependencies {
     if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
       ids.add(sequence.ownerTable());
     }
-    List<String> texts = texts(object);
-    for (String text : texts) {
+    for (String text : texts(object)) {
       SEQUENCE
           .matcher(text)
           .results()
@@ -149,35 +160,51 @@ public final class Dependencies {
     if (object instanceof TableDescriptor table) {
       for (Policy policy : table.security().policies()) {
         ids.addAll(policy.roles());
-        policy.conditions().forEach(each -> ids.addAll(each.asView(table, catalog).uses()));
-      }
-    }
-    int database = catalog.databaseOf(object);
-    for (FunctionDescriptor function : functions) {
-      if (database == catalog.databaseOf(function)
-          && texts.stream().anyMatch(text -> calls(text, function, catalog))) {
-        ids.add(function.id());
-      }
-    }
-    for (OwnType type : types) {
-      // Databases that are migrated alike have types of the same names.
-      boolean seen = database == catalog.databaseOf(type);
-      if (seen && (isMadeOf(object, type) || texts.stream().anyMatch(text -> names(text, type)))) {
-        ids.add(type.id());
+        policy
+            .conditions()
+            .forEach(each -> each.names().values().forEach(used -> ids.add(used.id())));
       }
     }
     return ids;
   }
 
-  private static boolean isMadeOf(Descriptor object, OwnType type) {
-    return switch (object) {
-      case TableDescriptor table -> table.columns().stream().anyMatch(type::isOf);
-      case ViewDescriptor view -> view.types().stream().anyMatch(type::is);
-      case DomainDescriptor domain -> type.is(domain.type());
-      case CompositeDescriptor composite -> composite.has(type);
-      case FunctionDescriptor function -> function.has(type);
-      default -> false;
-    };
+  private List<Integer> direct(Descriptor object) {
+    List<Integer> ids = byId(object);
+    for (int oid : userTypes(object)) {
+      OwnType type = catalog.definitionOf(oid);
+      if (type != null) {
+        ids.add(type.id());
+      }
+    }
+    List<String> texts = texts(object);
+    for (Descriptor other : catalog.namedIn(texts, catalog.databaseOf(object))) {
+      if ((other instanceof FunctionDescriptor function
+              && Lists.any(texts, text -> calls(text, function, catalog)))
+          || (other instanceof OwnType type && Lists.any(texts, text -> names(text, type)))) {
+        ids.add(other.id());
+      }
+    }
+    return ids;
+  }
+
+  /// Returns the OIDs of the types of an object's columns, fields or parameters that are not built
+  /// in.
+  static List<Integer> userTypes(Descriptor object) {
+    Stream<Integer> oids =
+        switch (object) {
+          case TableDescriptor table ->
+              table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain()));
+          case ViewDescriptor view -> view.types().stream();
+          case DomainDescriptor domain -> Stream.of(domain.type());
+          case CompositeDescriptor composite ->
+              composite.attributes().stream().map(CompositeDescriptor.Attribute::type);
+          case FunctionDescriptor function ->
+              Stream.concat(
+                  Stream.of(function.result()),
+                  function.parameters().stream().map(FunctionDescriptor.Parameter::type));
+          default -> Stream.empty();
+        };
+    return oids.filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
   }
 
   /// Returns the expressions of an object, and its query if it has one.

@@ -1,9 +1,9 @@
 package io.halcyon.sql.catalog;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An object that two versions of the catalog do not have alike.
@@ -12,20 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// @param now null if it is gone
 public record Difference(@Nullable Descriptor old, @Nullable Descriptor now) {
 
-  /// Returns all, by id. Objects that a later version has taken over cost little.
+  /// Returns all, by id. Objects that the versions share are not visited.
   public static List<Difference> between(CatalogSnapshot before, CatalogSnapshot after) {
     List<Difference> found = new ArrayList<>();
-    Iterator<Descriptor> olds = before.all().iterator();
-    Iterator<Descriptor> nows = after.all().iterator();
-    Descriptor old = next(olds);
-    Descriptor now = next(nows);
-    while (old != null || now != null) {
-      int order = old == null ? 1 : now == null ? -1 : Integer.compare(old.id(), now.id());
-      if (order != 0 || !Objects.equals(old, now)) {
-        found.add(new Difference(order <= 0 ? old : null, order >= 0 ? now : null));
+    for (int id : before.changedIds(after)) {
+      if (!Objects.equals(before.find(id), after.find(id))) {
+        found.add(new Difference(before.find(id), after.find(id)));
       }
-      old = order <= 0 ? next(olds) : old;
-      now = order >= 0 ? next(nows) : now;
     }
     return found;
   }
@@ -35,12 +28,23 @@ public record Difference(@Nullable Descriptor old, @Nullable Descriptor now) {
     return differences.stream().map(Difference::now).filter(Objects::nonNull).toList();
   }
 
-  private static @Nullable Descriptor next(Iterator<Descriptor> objects) {
-    return objects.hasNext() ? objects.next() : null;
+  /// Returns the old and the new object, as far as they exist.
+  public Stream<Descriptor> versions() {
+    return Stream.concat(Stream.ofNullable(old), Stream.ofNullable(now));
   }
 
   /// Returns the object as it was last.
   public Descriptor latest() {
     return Objects.requireNonNull(now == null ? old : now);
+  }
+
+  /// Returns a changed role as it was; without grants if it is new.
+  RoleDescriptor oldRole() {
+    return old instanceof RoleDescriptor role ? role : ((RoleDescriptor) latest()).withoutObjects();
+  }
+
+  /// Returns a changed role as it is; without grants if it is gone.
+  RoleDescriptor newRole() {
+    return now instanceof RoleDescriptor role ? role : ((RoleDescriptor) latest()).withoutObjects();
   }
 }

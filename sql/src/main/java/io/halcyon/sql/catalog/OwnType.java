@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A type that users have made.
@@ -20,5 +21,16 @@ public sealed interface OwnType extends Descriptor
   /// Returns whether a column is of this type, or of what is made of it.
   default boolean isOf(ColumnDescriptor column) {
     return is(column.type()) || is(column.domain());
+  }
+
+  /// Returns its OID and that of its arrays.
+  default List<Integer> oids() {
+    return List.of(
+        id(),
+        switch (this) {
+          case EnumDescriptor listed -> listed.arrayId();
+          case CompositeDescriptor composite -> composite.arrayId();
+          case DomainDescriptor _ -> DomainDescriptor.arrayOf(id());
+        });
   }
 }

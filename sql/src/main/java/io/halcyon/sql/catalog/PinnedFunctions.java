@@ -2,12 +2,14 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The users' functions whose results a table has stored, in indexes or generated columns, and all
@@ -52,11 +54,9 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
       return List.of();
     }
     Set<FunctionDescriptor> found = new LinkedHashSet<>();
-    for (FunctionDescriptor function : catalog.routines().all()) {
-      if (Lists.any(texts, text -> Dependencies.calls(text, function, catalog))) {
-        found.add(function);
-        found.addAll(catalog.routines().calledBy(function));
-      }
+    for (FunctionDescriptor function : catalog.routines().calledIn(texts)) {
+      found.add(function);
+      found.addAll(catalog.routines().calledBy(function));
     }
     return List.copyOf(found);
   }
@@ -99,37 +99,52 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   /// Returns the fields of the composite types that a function has, or seems to name.
   private Set<String> fields(FunctionDescriptor function) {
     Set<String> fields = new TreeSet<>();
-    for (Descriptor object : catalog.all()) {
-      if (object instanceof CompositeDescriptor type
-          && (function.has(type)
-              || Dependencies.names(function.body().toLowerCase(Locale.ROOT), type)
-              || Dependencies.names(function.body(), type))) {
+    for (CompositeDescriptor type : catalog.ofKind(CompositeDescriptor.class)) {
+      if (function.has(type)
+          || Dependencies.names(function.body().toLowerCase(Locale.ROOT), type)
+          || Dependencies.names(function.body(), type)) {
         fields.add(catalog.type(type.id()).fields().toString());
       }
     }
     return fields;
   }
 
-  private List<Descriptor> ingredients() {
+  /// Returns the functions whose meaning a difference may change by itself.
+  private Stream<? extends Descriptor> functionsChangedBy(Difference change) {
+    Descriptor old = change.old();
+    Descriptor now = change.now();
     // Their owners decide where overloads count.
-    boolean owners = Lists.any(catalog.routines().all(), FunctionDescriptor::overloads);
-    return catalog.all().stream()
-        .filter(each ->
-            each instanceof FunctionDescriptor
-                || each instanceof CompositeDescriptor
-                || each instanceof SchemaDescriptor
-                || (owners && each instanceof RoleDescriptor))
-        .toList();
+    if (now instanceof RoleDescriptor is) {
+      RoleDescriptor was = change.oldRole();
+      return was.is(RoleDescriptor.Attribute.SUPERUSER) != is.is(RoleDescriptor.Attribute.SUPERUSER)
+          ? catalog.routines().all().stream()
+          : was.objectsDifferingIn(is).stream()
+              .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+              .filter(FunctionDescriptor.class::isInstance);
+    }
+    boolean anyMay =
+        change.latest() instanceof CompositeDescriptor
+            || old instanceof RoleDescriptor
+            || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
+    return anyMay
+        ? catalog.routines().all().stream()
+        : change.versions().filter(FunctionDescriptor.class::isInstance);
   }
 
   /// Returns in words what is stored here, and in another catalog too, where it would be computed
   /// otherwise; null if there is nothing such.
   public @Nullable String outdatedIn(CatalogSnapshot other) {
-    if (ingredients().equals(new PinnedFunctions(other).ingredients())) {
-      return null;
-    }
+    List<Descriptor> functions =
+        Difference.between(catalog, other).stream()
+            .<Descriptor>flatMap(this::functionsChangedBy)
+            .toList();
+    return outdatedIn(other, new Dependents(catalog).transitive(functions));
+  }
+
+  /// As {@link #outdatedIn(CatalogSnapshot)}, for the tables among some objects of this catalog.
+  @Nullable String outdatedIn(CatalogSnapshot other, Collection<Descriptor> objects) {
     PinnedFunctions theirs = new PinnedFunctions(other);
-    for (Descriptor object : catalog.all()) {
+    for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table
           && other.find(table.id()) instanceof TableDescriptor same) {
         Set<Integer> kept = Set.copyOf(Lists.map(stored(same), Stored::id));

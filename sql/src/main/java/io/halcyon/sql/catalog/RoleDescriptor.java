@@ -5,6 +5,7 @@ import io.halcyon.sql.text.Calendar;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -154,13 +155,13 @@ public record RoleDescriptor(
   public RoleDescriptor {
     attributes = Set.copyOf(attributes);
     memberOf = Set.copyOf(memberOf);
-    privileges = Map.copyOf(privileges);
-    owns = Set.copyOf(owns);
+    privileges = IdMap.copyOf(privileges);
+    owns = IdSet.copyOf(owns);
     // Roles that were stored before there were such rights have none.
     keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
     settings = settings == null ? Map.of() : Map.copyOf(settings);
-    forgone = forgone == null ? Map.of() : Map.copyOf(forgone);
+    forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -210,15 +211,11 @@ public record RoleDescriptor(
   }
 
   public RoleDescriptor owning(Set<Integer> objects) {
-    Set<Integer> all = new TreeSet<>(owns);
-    all.addAll(objects);
-    return ownerOf(all);
+    return ownerOf(IdSet.copyOf(owns).with(objects, true));
   }
 
   public RoleDescriptor disowning(Set<Integer> objects) {
-    Set<Integer> left = new TreeSet<>(owns);
-    left.removeAll(objects);
-    return ownerOf(left);
+    return ownerOf(IdSet.copyOf(owns).with(objects, false));
   }
 
   private RoleDescriptor ownerOf(Set<Integer> objects) {
@@ -252,20 +249,48 @@ public record RoleDescriptor(
         || privileges.getOrDefault(object, Set.of()).contains(privilege);
   }
 
-  private static <K, V> Map<K, Set<V>> replacing(Map<K, Set<V>> sets, K key, Set<V> values) {
-    Map<K, Set<V>> all = new HashMap<>(sets);
-    if (values.isEmpty()) {
-      all.remove(key);
-    } else {
-      all.put(key, Set.copyOf(values));
-    }
-    return all;
+  private static Map<Integer, Set<Privilege>> replacing(
+      Map<Integer, Set<Privilege>> sets, int object, Set<Privilege> values) {
+    return IdMap.copyOf(sets).with(object, values.isEmpty() ? null : Set.copyOf(values));
+  }
+
+  Grant grantOn(int object) {
+    return new Grant(
+        id,
+        object,
+        owns.contains(object),
+        privileges.getOrDefault(object, Set.of()),
+        forgoneOn(object));
+  }
+
+  RoleDescriptor with(Grant grant) {
+    return ownerOf(IdSet.copyOf(owns).with(List.of(grant.object()), grant.owns()))
+        .with(grant.object(), grant.privileges())
+        .forgoing(grant.object(), grant.forgone());
+  }
+
+  /// Returns it with the ownership and object privileges of another version of itself.
+  RoleDescriptor withObjectsOf(RoleDescriptor other) {
+    Draft draft = new Draft(this);
+    draft.privileges = other.privileges;
+    draft.owns = other.owns;
+    draft.forgone = other.forgone;
+    return draft.done();
+  }
+
+  /// Returns the objects on which another version of it has another {@link Grant}.
+  List<Integer> objectsDifferingIn(RoleDescriptor other) {
+    Set<Integer> ids = new TreeSet<>(IdSet.copyOf(owns).diff(IdSet.copyOf(other.owns)));
+    ids.addAll(IdMap.copyOf(privileges).diff(IdMap.copyOf(other.privileges)));
+    ids.addAll(IdMap.copyOf(forgone).diff(IdMap.copyOf(other.forgone)));
+    return ids.stream().filter(object -> !grantOn(object).equals(other.grantOn(object))).toList();
   }
 
   /// Returns it with other rights on the keys that begin alike.
   public RoleDescriptor withKeys(String prefix, Set<KeyRight> allowed) {
     Draft draft = new Draft(this);
-    draft.keys = replacing(keys, prefix, allowed);
+    draft.keys = new HashMap<>(keys);
+    draft.keys.compute(prefix, (_, _) -> allowed.isEmpty() ? null : Set.copyOf(allowed));
     return draft.done();
   }
 

@@ -14,9 +14,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,34 +27,48 @@ import org.jspecify.annotations.Nullable;
 /// The users' functions in one version of the catalog. Thread-safe.
 public final class Routines {
   private final CatalogSnapshot catalog;
-  private final Map<String, List<FunctionDescriptor>> byName = new HashMap<>();
+  private final Map<String, List<FunctionDescriptor>> byName = new ConcurrentHashMap<>();
+
   private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
   private final Map<String, List<Integer>> inConditions = new ConcurrentHashMap<>();
 
-  Routines(CatalogSnapshot catalog, Collection<Descriptor> objects) {
+  Routines(CatalogSnapshot catalog) {
     this.catalog = catalog;
-    for (Descriptor object : objects) {
-      if (object instanceof FunctionDescriptor function) {
-        byName.computeIfAbsent(function.name(), _ -> new ArrayList<>()).add(function);
-      }
-    }
   }
 
   public boolean isEmpty() {
-    return byName.isEmpty();
+    return !catalog.hasFunctions();
   }
 
   /// Returns all of them, by id.
   public List<FunctionDescriptor> all() {
-    return byName.values().stream()
-        .flatMap(List::stream)
-        .sorted(Comparator.comparingInt(FunctionDescriptor::id))
-        .toList();
+    return catalog.ofKind(FunctionDescriptor.class);
   }
 
   /// Returns those of a name in a schema.
   public List<FunctionDescriptor> named(int schema, String name) {
-    return Lists.filter(byName.getOrDefault(name, List.of()), each -> each.schema() == schema);
+    return CatalogSnapshot.only(
+        FunctionDescriptor.class, catalog.holders(new ObjectName(-schema, name)));
+  }
+
+  /// Returns those of a name in any schema.
+  public List<FunctionDescriptor> named(String name) {
+    return byName.computeIfAbsent(
+        name, _ -> Lists.filter(namedIn(List.of(name)), each -> each.name().equals(name)));
+  }
+
+  /// Returns those that stored texts seem to call.
+  List<FunctionDescriptor> calledIn(List<String> texts) {
+    return Lists.filter(
+        namedIn(texts), each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog)));
+  }
+
+  private List<FunctionDescriptor> namedIn(List<String> texts) {
+    return CatalogSnapshot.only(
+        FunctionDescriptor.class,
+        catalog.visibleDatabases().stream()
+            .flatMap(database -> catalog.namedIn(texts, database).stream())
+            .toList());
   }
 
   /// Returns the one of a name that takes arguments of some types; null if there is none.
@@ -119,17 +131,12 @@ public final class Routines {
       }
       String condition = trigger.condition();
       if (condition != null) {
-        ids.addAll(inConditions.computeIfAbsent(condition, this::calledIn));
+        ids.addAll(
+            inConditions.computeIfAbsent(
+                condition, text -> Lists.map(calledIn(List.of(text)), FunctionDescriptor::id)));
       }
     }
     return ids;
-  }
-
-  private List<Integer> calledIn(String text) {
-    return all().stream()
-        .filter(each -> Dependencies.calls(text, each, catalog))
-        .map(FunctionDescriptor::id)
-        .toList();
   }
 
   /// Returns how messages name one: `add(integer,integer)`.
@@ -240,7 +247,7 @@ public final class Routines {
     Set<String> seen = new HashSet<>(function.calls());
     Deque<String> left = new ArrayDeque<>(seen);
     for (String name = left.poll(); name != null; name = left.poll()) {
-      for (FunctionDescriptor called : byName.getOrDefault(name, List.of())) {
+      for (FunctionDescriptor called : named(name)) {
         found.add(called);
         called.calls().stream().filter(seen::add).forEach(left::add);
       }

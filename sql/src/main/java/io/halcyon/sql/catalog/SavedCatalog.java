@@ -3,7 +3,6 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -36,18 +35,18 @@ public final class SavedCatalog {
   /// @param rows of keys of which {@link #contains} holds
   /// @throws io.halcyon.sql.error.SqlError if an object is damaged
   public static SavedCatalog read(List<Row> rows) {
-    List<Descriptor> objects = new ArrayList<>();
+    CatalogRows objects = new CatalogRows(null);
     int nextId = CatalogSnapshot.FIRST_USER_ID;
     for (Row row : rows) {
       byte[] key = row.key();
       int index = (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
       if (index == CatalogIndex.OBJECTS.number()) {
-        objects.add(CatalogStore.parse(row.value()));
+        objects.add(row.value());
       } else if (index == CatalogIndex.NEXT_ID.number()) {
         nextId = ByteBuffer.wrap(row.value()).getInt();
       }
     }
-    return new SavedCatalog(objects, nextId);
+    return new SavedCatalog(objects.objects(), nextId);
   }
 
   public CatalogSnapshot snapshot() {

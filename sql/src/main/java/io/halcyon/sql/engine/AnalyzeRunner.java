@@ -231,6 +231,9 @@ final class AnalyzeRunner {
     engine
         .storage()
         .change(transaction -> {
+          List<Long> tables = new ArrayList<>(gone.keySet());
+          found.keySet().forEach(table -> tables.add((long) table));
+          StatisticsStore.logChange(transaction, engine.storage().level(), tables);
           found.forEach((table, each) -> StatisticsStore.write(transaction, table, each));
           gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
         });

@@ -329,7 +329,7 @@ public final class EngineTransaction {
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw CatalogStore.changedMeanwhile();
     }
-    edit.write(storage);
+    edit.write(storage, engine.storage().level());
     return gates.room().commit(storage, notAfter);
   }
 
@@ -498,6 +498,7 @@ public final class EngineTransaction {
     if (edit.changed()) {
       storage.giveUpClaims();
     }
-    layouts = edit.snapshot() == committed.snapshot() ? committed : committed.over(edit.snapshot());
+    layouts =
+        edit.snapshot() == committed.snapshot() ? committed : committed.editedAs(edit.snapshot());
   }
 }

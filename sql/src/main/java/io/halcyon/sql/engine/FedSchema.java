@@ -28,6 +28,10 @@ public final class FedSchema {
     return CatalogStore.versionKey();
   }
 
+  LayoutCache layouts() {
+    return layouts;
+  }
+
   public CatalogSnapshot catalog() {
     return layouts.snapshot();
   }

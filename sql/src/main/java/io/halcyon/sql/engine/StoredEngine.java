@@ -148,6 +148,19 @@ public final class StoredEngine implements SqlEngine {
     return new FedSchema(layoutsAt(timestamp));
   }
 
+  /// As {@link #schemaAt(long)}, for a feed that may be far behind: it reads only what has changed
+  /// since its previous schema.
+  public FedSchema schemaAt(long timestamp, FedSchema previous) {
+    return new FedSchema(
+        storage.lookAt(
+            timestamp,
+            transaction -> {
+              LayoutCache shared = newest;
+              boolean behind = CatalogStore.peekVersion(transaction) < shared.snapshot().version();
+              return layouts(transaction, behind ? previous.layouts() : shared);
+            }));
+  }
+
   /// Returns the memory and the disk space for the rows of all statements.
   public ProcessMemory memory() {
     return memory;
@@ -281,14 +294,17 @@ public final class StoredEngine implements SqlEngine {
   }
 
   private LayoutCache layouts(StorageTransaction transaction) {
-    LayoutCache known = newest;
-    CatalogSnapshot seen = CatalogStore.load(transaction, known.snapshot());
+    return layouts(transaction, newest);
+  }
+
+  private LayoutCache layouts(StorageTransaction transaction, LayoutCache known) {
+    CatalogSnapshot seen = CatalogStore.load(storage, transaction, known.snapshot());
     long version = seen.version();
     if (known.snapshot().version() == version) {
       return known;
     }
     LayoutCache loaded = known.over(seen);
-    if (version > known.snapshot().version()) {
+    if (version > newest.snapshot().version()) {
       newest = loaded;
     }
     return loaded;

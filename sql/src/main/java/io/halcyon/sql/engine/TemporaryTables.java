@@ -1,12 +1,11 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
-import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -119,11 +118,9 @@ public final class TemporaryTables {
 
   /// Drops a table with its sequences, and the foreign keys that refer to it.
   private static void drop(TableDescriptor table, EngineTransaction transaction) {
-    for (Descriptor other : List.copyOf(transaction.snapshot().all())) {
-      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == table.id()) {
-        transaction.edit().remove(sequence.id());
-      }
-    }
+    transaction
+        .edit()
+        .removeAll(Lists.map(transaction.snapshot().sequencesOf(table.id()), Descriptor::id));
     for (TableDescriptor child : transaction.snapshot().referring(table.id())) {
       List<ForeignKeyDescriptor> kept =
           child.foreignKeys().stream().filter(key -> key.table() != table.id()).toList();
@@ -135,10 +132,9 @@ public final class TemporaryTables {
   /// A transaction has committed.
   void committed(EngineTransaction transaction) {
     if (nextNumber == -1) {
-      return; // it never had one, and the catalog may be large
+      return; // it never had one
     }
-    List<Descriptor> now =
-        transaction.snapshot().all().stream().filter(SchemaDescriptor::isTemporary).toList();
+    List<Descriptor> now = transaction.snapshot().temporary();
     if (!now.equals(known)) {
       known = now;
       under = null;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
@@ -88,10 +89,12 @@ public final class TableRestore {
   /// Has the catalog lead to what was loaded. May be repeated.
   ///
   /// @param transaction that changes the catalog, see `StoredEngine.changeCatalog`
+  /// @param level the cluster version
   /// @param numbers that {@link #begin} has returned
   /// @return the ids of the tables; none if an earlier call has done it, whose answer was lost
   /// @throws SqlError if the cluster cannot take the tables any more
-  public List<Integer> finish(StorageTransaction transaction, Map<Integer, Integer> numbers) {
+  public List<Integer> finish(
+      StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {
     CatalogSnapshot now = CatalogStore.load(transaction);
     if (!numbers.isEmpty() && numbers.values().stream().allMatch(number -> leads(now, number))) {
       return List.of();
@@ -116,13 +119,15 @@ public final class TableRestore {
     List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
     int implied = SchemaDescriptor.PUBLIC.id();
     boolean dropped = names.isEmpty() && saved.snapshot().find(implied) == null;
-    CatalogStore.write(transaction, now, objects, dropped ? List.of(implied) : List.of());
+    CatalogEdit edit = new CatalogEdit(now);
+    edit.replace(objects, dropped ? List.of(implied) : List.of());
+    edit.write(transaction, level);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 
   private static boolean leads(CatalogSnapshot catalog, int number) {
     return catalog.leadsTo(number)
-        || catalog.all().stream()
+        || catalog.withPart(number).stream()
             .anyMatch(object ->
                 object instanceof SequenceDescriptor sequence && sequence.position() == number);
   }

@@ -82,7 +82,7 @@ public final class Authority {
     }
     while (!next.isEmpty()) {
       RoleDescriptor each = next.remove();
-      if (!found.contains(each)) {
+      if (!Lists.any(found, known -> known.id() == each.id())) {
         found.add(each);
         if (inherited && each.is(Attribute.NO_INHERIT)) {
           continue;

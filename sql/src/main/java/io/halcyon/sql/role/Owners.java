@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.catalog.CatalogEdit;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -37,11 +37,7 @@ public final class Owners {
       Authority.of(catalog, owner.name()).require(Privilege.CREATE, relation.schema());
     }
     Set<Integer> given = new TreeSet<>(Set.of(object.id()));
-    for (Descriptor other : catalog.all()) {
-      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == object.id()) {
-        given.add(sequence.id());
-      }
-    }
+    catalog.sequencesOf(object.id()).forEach(sequence -> given.add(sequence.id()));
     transfer(transaction.edit(), given, owner);
   }
 
@@ -56,7 +52,7 @@ public final class Owners {
       passForgone(edit, object, owner.id());
     }
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
-      if (role.owns().stream().anyMatch(given::contains)) {
+      if (Lists.any(given, role.owns()::contains)) {
         edit.put(role.disowning(given));
       }
     }

@@ -158,10 +158,9 @@ final class PrivilegeChanges {
 
   private List<Descriptor> relations(SchemaDescriptor schema, boolean sequences) {
     CatalogSnapshot catalog = transaction.snapshot();
-    return catalog.all().stream()
+    return catalog.inSchema(schema.id()).stream()
         .filter(each ->
             each instanceof Relation relation
-                && relation.schema() == schema.id()
                 && relation instanceof SequenceDescriptor == sequences)
         .toList();
   }

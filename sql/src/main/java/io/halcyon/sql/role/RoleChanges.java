@@ -9,7 +9,6 @@ import io.halcyon.sql.ast.RoleStatement.DropRole;
 import io.halcyon.sql.ast.RoleStatement.GrantRole;
 import io.halcyon.sql.ast.RoleStatement.Privilege;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
@@ -354,8 +353,8 @@ public final class RoleChanges {
                   .formatted(role.name()))
           .withDetail(policies.isEmpty() ? null : String.join("\n", policies));
     }
-    for (Descriptor other : List.copyOf(catalog().all())) {
-      if (other instanceof RoleDescriptor member && member.memberOf().contains(role.id())) {
+    for (RoleDescriptor member : catalog().roles()) {
+      if (member.memberOf().contains(role.id())) {
         Set<Integer> groups = new HashSet<>(member.memberOf());
         groups.remove(role.id());
         put(member.memberOf(groups));

@@ -41,7 +41,7 @@ record CompositeMaker(Schema schema) {
 
   /// No value of it is stored, so there is none to be converted.
   String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
-    for (Descriptor other : schema.snapshot().all()) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (other instanceof TableDescriptor && Dependencies.names(other, type)) {
         throw SqlError.unsupported(
             "changing type \"%s\", which an expression of \"%s\" names,"

@@ -9,6 +9,7 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -142,11 +143,12 @@ final class Dropper {
     dependents.addAll(
         new FunctionEditor(schema)
             .removeWith(
+                relation.id(),
                 each -> each.relations().contains(relation.id()) && !together.contains(each.id()),
                 relation.described(),
                 cascade));
     dependents.addAll(new PoliciesOf(schema).removeWith(relation, cascade, together));
-    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
+    for (Descriptor other : new Dependents(schema.snapshot()).of((Descriptor) relation)) {
       switch (other) {
         case Relation view
             when cascade
@@ -182,10 +184,11 @@ final class Dropper {
 
   /// Counts a view among those that go anyway: what reads it may be mentioned by it in turn.
   private static Set<Integer> along(Set<Integer> together, Relation relation) {
-    Set<Integer> all = new HashSet<>(together);
-    if (relation.query() != null) {
-      all.add(relation.id());
+    if (relation.query() == null || together.contains(relation.id())) {
+      return together;
     }
+    Set<Integer> all = new HashSet<>(together);
+    all.add(relation.id());
     return all;
   }
 
@@ -220,7 +223,7 @@ final class Dropper {
       boolean cascade,
       Set<Integer> together,
       List<String> dependents) {
-    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
+    for (Descriptor other : new Dependents(schema.snapshot()).of(sequence)) {
       if (!(other instanceof TableDescriptor table) || together.contains(table.id())) {
         continue;
       }
@@ -299,7 +302,7 @@ final class Dropper {
   /// Returns what reads a view, and what reads that.
   private List<String> viewsOf(Relation read, Set<Integer> together) {
     List<String> found = new ArrayList<>();
-    for (Descriptor other : schema.snapshot().all()) {
+    for (Descriptor other : schema.snapshot().dependents(read.id())) {
       if (other instanceof Relation view
           && Dependencies.needs(view).contains(read.id())
           && !together.contains(view.id())) {
@@ -345,14 +348,7 @@ final class Dropper {
   }
 
   private void remove(SchemaDescriptor found, boolean cascade, Position at) {
-    List<Descriptor> inside =
-        schema.snapshot().all().stream()
-            .filter(other ->
-                (other instanceof Relation relation && relation.schema() == found.id())
-                    || (other instanceof FunctionDescriptor function
-                        && function.schema() == found.id())
-                    || (other instanceof OwnType type && type.schema() == found.id()))
-            .toList();
+    List<Descriptor> inside = schema.snapshot().inSchema(found.id());
     if (!inside.isEmpty() && !cascade) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

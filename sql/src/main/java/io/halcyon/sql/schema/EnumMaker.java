@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.OwnType;
@@ -155,7 +156,7 @@ final class EnumMaker {
 
   private void relabel(EnumDescriptor found, List<Label> labels, CatalogSnapshot before) {
     changed(found.with(labels));
-    for (Descriptor object : before.all()) {
+    for (Descriptor object : new Dependents(before).transitive(List.of(found))) {
       if (object instanceof TableDescriptor table) {
         TableDescriptor respelled = keepingValues(table, found, before);
         if (!respelled.equals(table)) {

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -83,10 +84,11 @@ record FunctionEditor(Schema schema) {
   private List<Descriptor> callers(FunctionDescriptor function) {
     CatalogSnapshot catalog = schema.snapshot();
     boolean only = catalog.routines().named(function.schema(), function.name()).size() == 1;
-    return catalog.all().stream()
-        .filter(each -> Dependencies.calls(each, function, catalog))
-        .filter(each -> only || bound(each).contains(function.id()))
-        .toList();
+    return new Dependents(catalog)
+        .of(function).stream()
+            .filter(each -> Dependencies.calls(each, function, catalog))
+            .filter(each -> only || bound(each).contains(function.id()))
+            .toList();
   }
 
   /// Returns the ids of the functions that an object's texts mean by now.
@@ -179,9 +181,13 @@ record FunctionEditor(Schema schema) {
   /// `cascade` it only names them.
   ///
   /// @param what goes, in words
-  List<String> removeWith(Predicate<FunctionDescriptor> needing, String what, boolean cascade) {
+  List<String> removeWith(
+      int needed, Predicate<FunctionDescriptor> needing, String what, boolean cascade) {
     List<String> dependents = new ArrayList<>();
-    for (FunctionDescriptor function : Lists.filter(schema.snapshot().routines().all(), needing)) {
+    for (Descriptor other : schema.snapshot().dependents(needed)) {
+      if (!(other instanceof FunctionDescriptor function && needing.test(function))) {
+        continue;
+      }
       String described = "function " + schema.snapshot().routines().described(function);
       if (!cascade) {
         dependents.add(described + " depends on " + what);
@@ -200,7 +206,7 @@ record FunctionEditor(Schema schema) {
     String what = "function " + schema.snapshot().routines().described(function);
     List<Descriptor> callers = callers(function);
     List<String> dependents = new ArrayList<>();
-    for (Descriptor object : List.copyOf(schema.snapshot().all())) {
+    for (Descriptor object : new Dependents(schema.snapshot()).of(function)) {
       boolean calls = callers.contains(object);
       switch (schema.snapshot().find(object.id())) {
         case Relation view when calls && view.query() != null && cascade ->

@@ -58,7 +58,14 @@ record PoliciesOf(Schema schema) {
 
   /// Returns those that are a relation's own, or name it.
   private List<Held> about(int relation) {
-    return schema.snapshot().secured().stream()
+    CatalogSnapshot catalog = schema.snapshot();
+    return Stream.concat(
+            Stream.ofNullable(catalog.find(relation)), catalog.dependents(relation).stream())
+        .filter(TableDescriptor.class::isInstance)
+        .map(Descriptor::id)
+        .distinct()
+        .sorted()
+        .map(catalog::table)
         .flatMap(table -> table.security().policies().stream().map(each -> new Held(table, each)))
         .filter(each -> each.table().id() == relation || each.reads(relation))
         .toList();

@@ -10,6 +10,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -29,6 +30,7 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +53,7 @@ record Soundness(Schema schema) {
               "Drop the dependent object first and recreate it afterwards, or use another "
                   + "function name.");
     }
-    boolean all =
-        Lists.any(
-            differences,
-            each -> concernsAll(each.old(), each.now()) || concernsViews(each.old(), each.now()));
-    for (Descriptor now : all ? after.all() : Difference.written(differences)) {
+    for (Descriptor now : toRebind(differences)) {
       Descriptor old = before.find(now.id());
       SqlError broken = problem(now, after);
       if (broken == null && !after.routines().isEmpty() && now instanceof TableDescriptor table) {
@@ -79,14 +77,38 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Any text may name a type or a function, also with its schema, and any view that groups may
-  /// rest on a primary key.
-  private static boolean concernsAll(@Nullable Descriptor old, @Nullable Descriptor now) {
+  /// Returns the objects whose texts may mean something else after some differences.
+  private Collection<Descriptor> toRebind(List<Difference> differences) {
+    if (Lists.any(
+        differences,
+        each ->
+            each.old() instanceof SchemaDescriptor was
+                && !was.name().equals(each.latest().name()))) {
+      return schema.snapshot().all();
+    }
+    if (!Lists.any(
+        differences,
+        each -> concernsTexts(each.old(), each.now()) || concernsViews(each.old(), each.now()))) {
+      return Difference.written(differences);
+    }
+    return new Dependents(schema.snapshot())
+        .transitive(
+            differences.stream()
+                .flatMap(Difference::versions)
+                .filter(each ->
+                    each instanceof Relation
+                        || each instanceof OwnType
+                        || each instanceof FunctionDescriptor)
+                .toList());
+  }
+
+  /// Any text may name a type or a function, and any view that groups may rest on a primary key.
+  private static boolean concernsTexts(@Nullable Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
       case OwnType was -> !was.equals(now);
       case FunctionDescriptor was ->
           now instanceof FunctionDescriptor is && !was.parameters().equals(is.parameters());
-      case SchemaDescriptor was -> now != null && !was.name().equals(now.name());
+
       case TableDescriptor was when now instanceof TableDescriptor is ->
           was.hasPrimaryKey() && was.primary().id() != is.primary().id();
       case null, default -> false;
@@ -99,7 +121,10 @@ record Soundness(Schema schema) {
         && now instanceof Relation is
         && (was.schema() != is.schema()
             || Lists.any(
-                schema.snapshot().routines().all(), each -> each.relations().contains(is.id())));
+                schema.snapshot().dependents(is.id()),
+                each ->
+                    each instanceof FunctionDescriptor function
+                        && function.relations().contains(is.id())));
   }
 
   /// A view takes the columns of its query by their places, so more may come only at the end.

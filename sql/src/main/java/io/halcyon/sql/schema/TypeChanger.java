@@ -394,10 +394,8 @@ final class TypeChanger {
 
   /// The sequence of an identity column has the column's type.
   private void sequence() {
-    for (var other : schema.snapshot().all()) {
-      if (other instanceof SequenceDescriptor sequence
-          && sequence.ownerTable() == table.id()
-          && sequence.ownerColumn() == column.id()) {
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table.id())) {
+      if (sequence.ownerColumn() == column.id()) {
         schema.transaction().edit().put(SequenceMaker.retyped(sequence, type));
       }
     }

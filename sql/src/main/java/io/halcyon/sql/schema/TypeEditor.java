@@ -97,7 +97,7 @@ final class TypeEditor {
   void remove(OwnType type, boolean cascade, Position at) {
     List<String> dependents =
         new FunctionEditor(schema)
-            .removeWith(each -> each.has(type), "type " + type.name(), cascade);
+            .removeWith(type.id(), each -> each.has(type), "type " + type.name(), cascade);
     if (cascade) {
       removeDependents(type, at);
     }
@@ -115,7 +115,7 @@ final class TypeEditor {
   private List<String> dependents(OwnType type) {
     List<String> dependents = new ArrayList<>();
     String on = " depends on type " + type.name();
-    for (Descriptor other : schema.snapshot().all()) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (other instanceof Relation relation && reads(relation, type)) {
         dependents.add(relation.described() + on);
       }
@@ -138,7 +138,7 @@ final class TypeEditor {
   }
 
   private void removeDependents(OwnType type, Position at) {
-    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (schema.snapshot().find(other.id()) == null) {
         continue; // gone with another one
       }
@@ -226,7 +226,7 @@ final class TypeEditor {
 
   /// Expressions are kept as text, which would lose the type.
   private void requireUnnamed(OwnType type, Position at) {
-    for (Descriptor other : schema.snapshot().all()) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (Dependencies.names(other, type)) {
         throw SqlError.unsupported(
             "renaming type \"%s\", which an expression of \"%s\" names"

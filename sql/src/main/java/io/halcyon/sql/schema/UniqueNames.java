@@ -9,11 +9,8 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 
 /// Refuses a change after which a name would mean two things, whatever statement has made it. Those
 /// that did so before stand in nobody's way. Stateless.
@@ -26,14 +23,13 @@ final class UniqueNames {
   /// @throws SqlError 42P07 for relations and indexes, 42710 for constraints
   static void requireSince(
       CatalogSnapshot before, CatalogSnapshot after, List<Difference> differences) {
-    // Those of constraints can only be twice within one table.
-    Set<Name> twice =
-        ambiguous(after.hasNameTwice() ? after.all() : Difference.written(differences));
+    List<Name> twice =
+        Difference.written(differences).stream()
+            .flatMap(object -> names(object).stream())
+            .filter(name -> isAmbiguous(name, after) && !isAmbiguous(name, before))
+            .toList();
     if (!twice.isEmpty()) {
-      twice.removeAll(ambiguous(before.all()));
-    }
-    if (!twice.isEmpty()) {
-      Name name = twice.iterator().next();
+      Name name = twice.getFirst();
       throw after.find(name.within()) instanceof TableDescriptor table
           ? new SqlError(
               SqlState.DUPLICATE_OBJECT,
@@ -44,17 +40,12 @@ final class UniqueNames {
     }
   }
 
-  private static Set<Name> ambiguous(Collection<Descriptor> objects) {
-    Set<Name> seen = new HashSet<>();
-    Set<Name> twice = new LinkedHashSet<>();
-    for (Descriptor object : objects) {
-      for (Name name : names(object)) {
-        if (!seen.add(name)) {
-          twice.add(name);
-        }
-      }
-    }
-    return twice;
+  private static boolean isAmbiguous(Name name, CatalogSnapshot catalog) {
+    List<Descriptor> holders =
+        catalog.find(name.within()) instanceof TableDescriptor table
+            ? List.of(table)
+            : catalog.relationsNamed(name.within(), name.name());
+    return holders.stream().mapToInt(each -> Collections.frequency(names(each), name)).sum() > 1;
   }
 
   private static List<Name> names(Descriptor object) {

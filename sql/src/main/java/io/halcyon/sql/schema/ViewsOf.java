@@ -33,7 +33,7 @@ final class ViewsOf {
   }
 
   private static Stream<Relation> naming(Schema schema, Relation table) {
-    return List.copyOf(schema.snapshot().all()).stream()
+    return schema.snapshot().dependents(table.id()).stream()
         .flatMap(each ->
             each instanceof Relation view && view.uses().contains(table.id())
                 ? Stream.of(view)

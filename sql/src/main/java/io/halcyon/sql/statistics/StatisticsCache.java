@@ -4,8 +4,12 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,10 +21,15 @@ public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
   private static final Duration KEPT = Duration.ofSeconds(60);
 
+  /// A full read takes about one request for this many tables.
+  private static final int TABLES_PER_PAGE = 50;
+
   private final Storage storage;
   private final PhysicalClock clock;
   private final AtomicBoolean reading = new AtomicBoolean();
-  private volatile Map<Long, TableStatistics> known = Map.of();
+  private volatile Map<Long, TableStatistics> known = new ConcurrentHashMap<>();
+  // Guarded by this.
+  private long version;
   private volatile long readAgainNanos;
 
   public StatisticsCache(Storage storage, PhysicalClock clock) {
@@ -50,13 +59,28 @@ public final class StatisticsCache implements KnownStatistics {
     }
   }
 
-  /// Reads all statistics. One at a time, so that what was read later stays.
+  /// Reads the statistics that have changed. One call at a time, so that what was read later stays.
   public synchronized void read() {
-    known = storage.look(StatisticsStore::load);
+    version = storage.look(this::refresh);
+  }
+
+  private long refresh(StorageTransaction transaction) {
+    long now = StatisticsStore.version(transaction);
+    Set<Long> changed =
+        version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);
+    if (changed == null || changed.size() > 1 + known.size() / TABLES_PER_PAGE) {
+      known = new ConcurrentHashMap<>(StatisticsStore.load(transaction));
+    } else {
+      for (long table : changed) {
+        TableStatistics read = StatisticsStore.load(transaction, table);
+        known.compute(table, (_, _) -> read);
+      }
+    }
+    return now;
   }
 
   /// Returns all that is known, by the tables' ids.
   public Map<Long, TableStatistics> all() {
-    return known;
+    return Collections.unmodifiableMap(known);
   }
 }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.CatalogIndex;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.ChangeLog;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
@@ -17,6 +19,8 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +32,11 @@ import org.jspecify.annotations.Nullable;
 /// lose.
 ///
 /// Keys: `table 1 | index 7 | table (4) | column (4)`, with JSON; column 0, which there is not,
-/// stands for the table. Values are texts. Stateless.
+/// stands for the table. Values are texts. `table 1 | index 21` has the version (8) of their {@link
+/// ChangeLog}. Stateless.
 public final class StatisticsStore {
+  static final ChangeLog LOG = new ChangeLog(CatalogIndex.STATISTICS_LOG);
+
   private static final int OF_TABLE = 0;
 
   private static final ObjectMapper JSON =
@@ -56,11 +63,59 @@ public final class StatisticsStore {
 
   /// Returns the statistics of all tables, also of such as are no more.
   public static Map<Long, TableStatistics> load(StorageTransaction transaction) {
+    return load(transaction, CatalogIndex.STATISTICS.key().toBytes());
+  }
+
+  /// Returns the statistics of one table; null if it has none.
+  static @Nullable TableStatistics load(StorageTransaction transaction, long table) {
+    return load(
+            transaction,
+            CatalogIndex.STATISTICS
+                .key()
+                .appendInt4((int) table, KeyOrder.ASC_NULLS_LAST)
+                .toBytes())
+        .get(table);
+  }
+
+  /// Returns how many changes have been logged; 0 while the cluster version allows no log.
+  static long version(StorageTransaction transaction) {
+    return version(transaction.peek(List.of(versionKey())).getFirst());
+  }
+
+  private static long version(byte @Nullable [] value) {
+    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  private static byte[] versionKey() {
+    return CatalogIndex.STATISTICS_VERSION.key().distributedBy(0, 0).toBytes();
+  }
+
+  /// Logs that a transaction is about to write or remove the statistics of some tables.
+  ///
+  /// @param level the cluster version
+  public static void logChange(StorageTransaction transaction, int level, Collection<Long> tables) {
+    long last =
+        version(
+            transaction
+                .lock(
+                    List.of(versionKey()),
+                    StorageTransaction.LockStrength.UPDATE,
+                    StorageTransaction.LockWait.WAIT)
+                .values()
+                .getFirst());
+    // Another router may have learned of the cluster version before this one.
+    if (last > 0 || level >= CatalogLevel.INCREMENTAL) {
+      LOG.append(transaction, last + 1, tables);
+      transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
+    }
+  }
+
+  private static Map<Long, TableStatistics> load(StorageTransaction transaction, byte[] prefix) {
     Map<Long, Long> rows = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
     PrefixScan.forEach(
         transaction,
-        CatalogIndex.STATISTICS.key().toBytes(),
+        prefix,
         (_, value) -> {
           Stored stored = parse(value);
           if (stored.column() == OF_TABLE) {

@@ -1,6 +1,5 @@
 package io.halcyon.sql.system;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.Resolutions;
 import io.halcyon.sql.bind.RowExpressions;
@@ -70,9 +69,8 @@ public final class InstalledExtensions {
 
   /// Returns the schema that `CREATE EXTENSION` has put one into; null if there is none.
   public static @Nullable SchemaDescriptor notedIn(Extension extension, CatalogSnapshot catalog) {
-    for (Descriptor object : catalog.all()) {
-      if (object instanceof SchemaDescriptor schema
-          && schema.extensions().contains(extension.sqlName())) {
+    for (SchemaDescriptor schema : catalog.ofKind(SchemaDescriptor.class)) {
+      if (schema.extensions().contains(extension.sqlName())) {
         return schema;
       }
     }
@@ -184,8 +182,7 @@ public final class InstalledExtensions {
             name.equals(Types.CITEXT.name())
                 ? Extension.CITEXT
                 : found.group(3) == null ? null : Extension.ofFunctions(name);
-        if (extension != null
-            && !Lists.any(catalog.routines().all(), own -> own.name().equals(name))) {
+        if (extension != null && catalog.routines().named(name).isEmpty()) {
           used.add(extension);
           String schema = found.group(1);
           if (schema != null && catalog.schema(schema) != null) {

@@ -58,6 +58,13 @@ public final class SystemTexts {
     return CONSTRAINTS_FROM + index.id();
   }
 
+  /// Returns the objects that may have a constraint of an OID.
+  private static List<Descriptor> withConstraint(int oid, CatalogSnapshot catalog) {
+    return Stream.of(oid, oid - CONSTRAINTS_FROM)
+        .flatMap(id -> catalog.withPart(id).stream())
+        .toList();
+  }
+
   /// Returns whether a relation is found by its bare name; null if there is none.
   public static @Nullable Boolean isVisible(long oid, List<String> path, CatalogSnapshot catalog) {
     Descriptor found = catalog.find((int) oid);
@@ -101,7 +108,7 @@ public final class SystemTexts {
 
   /// Returns the table that has an index of an OID; null if none has.
   public static @Nullable TableDescriptor tableOfIndex(long oid, CatalogSnapshot catalog) {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : catalog.withPart((int) oid)) {
       if (descriptor instanceof TableDescriptor table
           && table.indexes().stream().anyMatch(index -> index.id() == oid)) {
         return table;
@@ -151,7 +158,7 @@ public final class SystemTexts {
           "column \"%s\" of relation \"%s\" does not exist"
               .formatted(column, nameOf((int) relation, catalog)));
     }
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : catalog.dependents((int) relation)) {
       if (descriptor instanceof SequenceDescriptor sequence
           && sequence.ownerTable() == relation
           && sequence.ownerColumn() == found.id()) {
@@ -190,7 +197,7 @@ public final class SystemTexts {
       return PgPolicies.comment(oid, catalog);
     }
     if (system.equals("pg_constraint")) {
-      return catalog.all().stream()
+      return withConstraint(oid, catalog).stream()
           .flatMap(each ->
               each instanceof TableDescriptor table
                   ? Stream.ofNullable(constraintComments(table).get(oid))
@@ -444,7 +451,7 @@ public final class SystemTexts {
 
   /// Returns a constraint as `ADD CONSTRAINT` would have it; null if there is none of that OID.
   public static @Nullable String constraint(long oid, List<String> path, CatalogSnapshot catalog) {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : withConstraint((int) oid, catalog)) {
       if (descriptor instanceof DomainDescriptor domain) {
         for (CheckDescriptor check : domain.checks()) {
           if (check.id() == oid) {

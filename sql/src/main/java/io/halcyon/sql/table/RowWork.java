@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.nio.charset.StandardCharsets;
@@ -218,10 +217,14 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   /// before the statement.
   public String digest(CatalogSnapshot committed) {
     MessageDigest digest = EntryDigest.sha256();
-    Set<Integer> tables = tables();
-    for (Descriptor object : committed.all()) {
-      if (tables.contains(object.id())
-          || (object instanceof OwnType type && after().columns().stream().anyMatch(type::isOf))) {
+    SortedSet<Integer> ids = tables();
+    after().columns().stream()
+        .flatMap(column -> Stream.of(column.type(), column.domain()))
+        .flatMap(oid -> Stream.ofNullable(committed.definitionOf(oid)))
+        .forEach(type -> ids.add(type.id()));
+    for (int id : ids) {
+      Descriptor object = committed.find(id);
+      if (object != null) {
         // A table's version alone grows when a foreign key comes to refer to it, or rights change.
         digest.update(
             CatalogStore.format(

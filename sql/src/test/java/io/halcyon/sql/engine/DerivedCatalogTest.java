@@ -65,14 +65,14 @@ class DerivedCatalogTest {
   }
 
   private static List<@Nullable Object> answers(CatalogSnapshot catalog, List<Descriptor> objects) {
-    List<@Nullable Object> answers =
-        new ArrayList<>(List.of(catalog.hasNameTwice(), catalog.routines().all()));
+    List<@Nullable Object> answers = new ArrayList<>(List.of(catalog.routines().all()));
     int schema = SchemaDescriptor.PUBLIC.id();
     for (String name : NAMES) {
       answers.addAll(
           Arrays.asList(
               catalog.relation(schema, name),
               catalog.tableOfIndex(schema, name),
+              catalog.relationsNamed(schema, name),
               catalog.taken(schema, name)));
     }
     objects.forEach(object -> answers.add(catalog.referring(object.id())));

@@ -106,6 +106,21 @@ final class InMemoryStorage implements Storage {
     committed = committed.minus(key);
   }
 
+  /// What one thread has read by `get`, `peek` and `scan`, and written by `put`.
+  static final class Counts {
+    long rowsRead;
+    long rowsWritten;
+    long bytesWritten;
+  }
+
+  private static final ThreadLocal<Counts> COUNTS = ThreadLocal.withInitial(Counts::new);
+
+  /// Starts counting for the calling thread.
+  Counts count() {
+    COUNTS.remove();
+    return COUNTS.get();
+  }
+
   private void asked() {
     requests.incrementAndGet();
     requestsOf.merge(Thread.currentThread(), 1, Integer::sum);
@@ -251,6 +266,7 @@ final class InMemoryStorage implements Storage {
     public List<byte @Nullable []> peek(List<byte[]> keys) {
       List<byte @Nullable []> values = new ArrayList<>();
       keys.forEach(key -> values.add(now.get(key)));
+      COUNTS.get().rowsRead += keys.size();
       return values;
     }
 
@@ -287,6 +303,7 @@ final class InMemoryStorage implements Storage {
           return new ScanPage(keys, values, true);
         }
         rowsRead.incrementAndGet();
+        COUNTS.get().rowsRead++;
         keys.add(entry.getKey());
         values.add(entry.getValue());
       }
@@ -426,6 +443,8 @@ final class InMemoryStorage implements Storage {
     public void put(byte[] key, byte[] value) {
       now = now.plus(key, value);
       written.add(key);
+      COUNTS.get().rowsWritten++;
+      COUNTS.get().bytesWritten += value.length;
     }
 
     @Override

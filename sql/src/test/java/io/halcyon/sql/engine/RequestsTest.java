@@ -68,7 +68,8 @@ class RequestsTest {
       runner.run(change);
       CatalogSnapshot before = known;
       known =
-          runner.storage.look(transaction -> CatalogStore.load(withoutScans(transaction), before));
+          runner.storage.look(
+              transaction -> CatalogStore.load(runner.storage, withoutScans(transaction), before));
 
       CatalogSnapshot whole = runner.storage.look(CatalogStore::load);
       assertThat(known.version()).isEqualTo(whole.version());

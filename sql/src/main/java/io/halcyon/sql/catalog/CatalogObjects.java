@@ -1,0 +1,241 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The objects of all databases, with their resolved types and their {@link Lookup} indexes.
+/// Versions share all that they have in common.
+///
+/// Only {@link #with} mutates an instance, before it returns it. Thread-safe after that.
+final class CatalogObjects {
+  private static final List<Descriptor> BUILT_IN =
+      List.of(
+          DatabaseDescriptor.FIRST,
+          RoleDescriptor.PUBLIC,
+          RoleDescriptor.FIRST,
+          RoleDescriptor.KEY_VALUE);
+
+  record Placed(Descriptor object, int database) {}
+
+  /// @param definition id of the {@link OwnType} that it is, or is an array of
+  record ResolvedType(SqlType type, int definition) {}
+
+  private IdMap<Placed> byId;
+  private IdMap<ResolvedType> types;
+  // Keys: lookup key (31 bits) | object id (32 bits).
+  private final Map<Lookup, LongTrie<Descriptor>> indexes = new EnumMap<>(Lookup.class);
+  private final LongAdder visited;
+
+  private CatalogObjects(IdMap<Placed> byId, IdMap<ResolvedType> types, LongAdder visited) {
+    this.byId = byId;
+    this.types = types;
+    this.visited = visited;
+  }
+
+  static CatalogObjects of(Collection<Descriptor> objects) {
+    return new CatalogObjects(IdMap.empty(), IdMap.empty(), new LongAdder())
+        .with(objects, List.of());
+  }
+
+  @Nullable Placed placed(int id) {
+    return byId.find(id);
+  }
+
+  private @Nullable Descriptor find(int id) {
+    Placed placed = byId.find(id);
+    return placed == null ? null : placed.object();
+  }
+
+  @Nullable ResolvedType type(int oid) {
+    return types.find(oid);
+  }
+
+  /// Returns the objects under a key, by id.
+  List<Descriptor> lookUp(Lookup lookup, int key) {
+    LongTrie<Descriptor> found = index(lookup).subtree(indexKey(key, 0), Integer.SIZE);
+    List<Descriptor> objects = new ArrayList<>(found.size());
+    found.forEach((_, object) -> objects.add(object));
+    visit(objects.size());
+    return objects;
+  }
+
+  boolean hasAny(Lookup lookup, int key) {
+    return index(lookup).subtree(indexKey(key, 0), Integer.SIZE).size() > 0;
+  }
+
+  /// Returns the ids of the objects that may differ in another version, in order.
+  List<Integer> diff(CatalogObjects other) {
+    List<Integer> ids = byId.diff(other.byId);
+    visit(ids.size());
+    return ids;
+  }
+
+  void visit(int count) {
+    visited.add(count);
+  }
+
+  long visited() {
+    return visited.sum();
+  }
+
+  int databaseOf(Descriptor object) {
+    return switch (object) {
+      case SchemaDescriptor schema -> schema.database();
+      case Relation relation -> databaseOfSchema(relation.schema());
+      case OwnType type -> databaseOfSchema(type.schema());
+      case FunctionDescriptor function -> databaseOfSchema(function.schema());
+      case RoleDescriptor _, DatabaseDescriptor _ -> CatalogSnapshot.CLUSTER;
+    };
+  }
+
+  private int databaseOfSchema(int id) {
+    return find(id) instanceof SchemaDescriptor schema
+        ? schema.database()
+        : DatabaseDescriptor.FIRST_ID;
+  }
+
+  /// Returns a version with some objects removed and then some put in.
+  CatalogObjects with(Collection<Descriptor> written, Collection<Integer> removed) {
+    CatalogObjects next = new CatalogObjects(byId, types, visited);
+    next.indexes.putAll(indexes);
+    Map<Integer, Descriptor> pending = new TreeMap<>();
+    written.forEach(object -> pending.put(object.id(), object));
+    removed.forEach(next::remove);
+    pending.keySet().forEach(next::remove);
+
+    Deque<Integer> changed = new ArrayDeque<>(removed);
+    changed.addAll(pending.keySet());
+    for (Integer id = changed.poll(); id != null; id = changed.poll()) {
+      for (Descriptor derived : next.derivedFrom(find(id), pending.get(id))) {
+        next.remove(derived.id());
+        pending.put(derived.id(), derived);
+        changed.add(derived.id());
+      }
+    }
+    next.addAll(pending.values());
+    return next;
+  }
+
+  /// Returns the objects whose types must be resolved again when another object changes.
+  private List<Descriptor> derivedFrom(@Nullable Descriptor old, @Nullable Descriptor now) {
+    if (old instanceof OwnType type) {
+      return type.oids().stream().flatMap(oid -> lookUp(Lookup.REFERENCE, oid).stream()).toList();
+    }
+    // A resolved domain has the name of its schema.
+    return old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name())
+        ? Lists.filter(lookUp(Lookup.REFERENCE, old.id()), DomainDescriptor.class::isInstance)
+        : List.of();
+  }
+
+  private void addAll(Collection<Descriptor> objects) {
+    // Schemas decide the database of the others, and tables need their types.
+    Predicate<Descriptor> inSchema =
+        each ->
+            each instanceof Relation
+                || each instanceof OwnType
+                || each instanceof FunctionDescriptor;
+    objects.stream().filter(inSchema.negate()).forEach(this::add);
+    BUILT_IN.forEach(this::addIfAbsent);
+    if (find(DatabaseDescriptor.FIRST_ID) instanceof DatabaseDescriptor first
+        && first.impliesPublic()) {
+      addIfAbsent(SchemaDescriptor.PUBLIC);
+    }
+    Map<Integer, OwnType> unresolved = new HashMap<>();
+    for (Descriptor object : objects) {
+      if (object instanceof OwnType type) {
+        type.oids().forEach(oid -> unresolved.put(oid, type));
+      }
+    }
+    for (Descriptor object : objects) {
+      if (object instanceof OwnType) {
+        var _ = resolve(object.id(), unresolved);
+      }
+      if (inSchema.test(object)) {
+        add(
+            object instanceof TableDescriptor table
+                ? table.resolved(oid -> resolve(oid, unresolved))
+                : object);
+      }
+    }
+  }
+
+  private @Nullable SqlType resolve(int oid, Map<Integer, OwnType> unresolved) {
+    OwnType own = unresolved.get(oid);
+    if (own != null && !types.containsKey(own.id())) {
+      IntFunction<SqlType> parts =
+          part -> Objects.requireNonNull(resolve(part, unresolved), () -> "no type " + part);
+      SqlType type =
+          switch (own) {
+            case EnumDescriptor listed -> listed.type();
+            case CompositeDescriptor composite -> composite.type(parts);
+            case DomainDescriptor domain ->
+                domain.type(
+                    parts.apply(domain.type()),
+                    find(domain.schema()) instanceof SchemaDescriptor schema ? schema.name() : "?");
+          };
+      SqlType array =
+          own instanceof DomainDescriptor ? DomainDescriptor.arrayOf(type) : Types.arrayOf(type);
+      types = types.with(own.id(), new ResolvedType(type, own.id()));
+      if (array != null) {
+        types = types.with(own.oids().getLast(), new ResolvedType(array, own.id()));
+      }
+    }
+    ResolvedType known = types.find(oid);
+    return known == null ? Types.find(oid) : known.type();
+  }
+
+  private void addIfAbsent(Descriptor object) {
+    if (find(object.id()) == null) {
+      add(object);
+    }
+  }
+
+  private void add(Descriptor object) {
+    Placed placed = new Placed(object, databaseOf(object));
+    byId = byId.with(object.id(), placed);
+    updateIndexes(placed, object);
+  }
+
+  private void remove(int id) {
+    Placed placed = byId.find(id);
+    if (placed != null) {
+      byId = byId.with(id, null);
+      updateIndexes(placed, null);
+      if (placed.object() instanceof OwnType type) {
+        type.oids().forEach(oid -> types = types.with(oid, null));
+      }
+    }
+  }
+
+  private void updateIndexes(Placed placed, @Nullable Descriptor value) {
+    visit(1);
+    for (Lookup lookup : Lookup.values()) {
+      for (int key : lookup.keys(placed.object(), placed.database())) {
+        indexes.put(lookup, index(lookup).with(indexKey(key, placed.object().id()), value));
+      }
+    }
+  }
+
+  private LongTrie<Descriptor> index(Lookup lookup) {
+    return indexes.getOrDefault(lookup, LongTrie.empty());
+  }
+
+  private static long indexKey(int key, int id) {
+    return ((long) (key & Integer.MAX_VALUE) << Integer.SIZE) | Integer.toUnsignedLong(id);
+  }
+}

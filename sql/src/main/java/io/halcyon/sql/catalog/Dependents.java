@@ -1,0 +1,67 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Finds the objects that may depend on others without scanning the catalog. Results are supersets,
+/// by id: callers apply their own exact test.
+public record Dependents(CatalogSnapshot catalog) {
+  /// Returns the objects that are in an object or refer to it by id, by a foreign key or, if it is
+  /// a type or a function, by name.
+  public List<Descriptor> of(Descriptor object) {
+    List<Descriptor> found = byId(object);
+    found.addAll(catalog.referring(object.id()));
+    if (object instanceof OwnType || object instanceof FunctionDescriptor) {
+      found.addAll(byName(object));
+    }
+    Map<Integer, Descriptor> distinct = new TreeMap<>();
+    found.forEach(each -> distinct.put(each.id(), each));
+    return List.copyOf(distinct.values());
+  }
+
+  /// Returns the objects whose texts may bind differently when some relations, types or functions
+  /// change, directly or through others.
+  ///
+  /// @param changed may be of another version; those that this one has are part of the result
+  public List<Descriptor> transitive(Collection<? extends Descriptor> changed) {
+    Set<Integer> reached = new TreeSet<>();
+    changed.forEach(each -> reached.add(each.id()));
+    Deque<Descriptor> left = new ArrayDeque<>(changed);
+    for (Descriptor object = left.poll(); object != null; object = left.poll()) {
+      Stream.concat(byId(object).stream(), byName(object).stream())
+          .filter(each -> reached.add(each.id()))
+          .forEach(left::add);
+    }
+    return reached.stream().flatMap(id -> Stream.ofNullable(catalog.find(id))).toList();
+  }
+
+  private List<Descriptor> byId(Descriptor object) {
+    List<Descriptor> found = new ArrayList<>();
+    for (int id : object instanceof OwnType type ? type.oids() : List.of(object.id())) {
+      found.addAll(catalog.lookUp(Lookup.REFERENCE, id));
+    }
+    return found;
+  }
+
+  private List<Descriptor> byName(Descriptor object) {
+    // The object's schema may be gone from this version.
+    boolean placed = catalog.find(Math.abs(ObjectName.within(object))) != null;
+    int database = placed ? catalog.databaseOf(object) : catalog.database().id();
+    String word = Words.key(object.name());
+    List<Descriptor> found = catalog.lookUp(Lookup.TEXT_WORD, Lookup.hash(database, word));
+    found.addAll(
+        Lists.filter(
+            catalog.lookUp(Lookup.TEXT_WORD, Lookup.hash(database, Lookup.MANY_WORDS)),
+            each -> Words.in(each).contains(word)));
+    return found;
+  }
+}

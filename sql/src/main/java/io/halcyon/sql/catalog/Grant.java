@@ -1,0 +1,24 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import java.util.Set;
+
+/// What one role has of one object; see {@link RoleDescriptor}.
+record Grant(
+    int role, int object, boolean owns, Set<Privilege> privileges, Set<Privilege> forgone) {
+  Grant {
+    privileges = Set.copyOf(privileges);
+    forgone = Set.copyOf(forgone);
+  }
+
+  static Grant none(int role, int object) {
+    return new Grant(role, object, false, Set.of(), Set.of());
+  }
+
+  /// Returns whether it allows all that another does.
+  boolean includes(Grant other) {
+    return (owns || !other.owns)
+        && privileges.containsAll(other.privileges)
+        && other.forgone.containsAll(forgone);
+  }
+}

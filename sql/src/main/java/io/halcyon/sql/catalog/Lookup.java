@@ -1,0 +1,88 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// The secondary indexes of {@link CatalogObjects}, and the keys that an object has in each. Keys
+/// that are hashes can collide, so callers check what they find.
+enum Lookup {
+  /// By database id; roles and databases are under {@link CatalogSnapshot#CLUSTER}.
+  DATABASE,
+  /// By the hash of a database and a class. Relations are left out.
+  KIND,
+  /// By the hash of an {@link ObjectName}.
+  NAME,
+  /// Types and functions, by the hash of their database and the {@link Words#key} of their name.
+  NAME_WORD,
+  /// By the hash of a database and a word of the object's texts, or {@link #MANY_WORDS}.
+  TEXT_WORD,
+  /// By the id or type OID of what the object is in or refers to, other than by a foreign key.
+  REFERENCE,
+  /// Tables, by the tables that their foreign keys refer to.
+  FOREIGN_KEY,
+  /// By the ids of indexes and constraints, and by storage numbers.
+  PART;
+
+  /// Stands for the words of an object that has too many, which bounds the index's memory.
+  static final String MANY_WORDS = "*";
+
+  private static final int WORDS_MAX = 128;
+
+  static int hash(int within, String name) {
+    return name.hashCode() + within * 0x9E3779B9;
+  }
+
+  List<Integer> keys(Descriptor object, int database) {
+    return switch (this) {
+      case DATABASE -> List.of(database);
+      case KIND ->
+          object instanceof Relation
+              ? List.of()
+              : List.of(hash(database, object.getClass().getName()));
+      case NAME -> Lists.map(ObjectName.of(object), each -> hash(each.within(), each.name()));
+      case NAME_WORD ->
+          object instanceof OwnType || object instanceof FunctionDescriptor
+              ? List.of(hash(database, Words.key(object.name())))
+              : List.of();
+      case TEXT_WORD -> {
+        Set<String> words = Words.in(object);
+        yield words.size() > WORDS_MAX
+            ? List.of(hash(database, MANY_WORDS))
+            : words.stream().map(word -> hash(database, word)).toList();
+      }
+      case REFERENCE -> references(object);
+      case FOREIGN_KEY ->
+          object instanceof TableDescriptor table
+              ? Lists.map(table.foreignKeys(), ForeignKeyDescriptor::table)
+              : List.of();
+      case PART -> parts(object);
+    };
+  }
+
+  private static List<Integer> references(Descriptor object) {
+    List<Integer> ids = Dependencies.byId(object);
+    for (int oid : Dependencies.userTypes(object)) {
+      ids.add(RowTypes.relation(oid) == 0 ? oid : RowTypes.relation(oid));
+    }
+    return ids;
+  }
+
+  private static List<Integer> parts(Descriptor object) {
+    List<Integer> ids = new ArrayList<>();
+
+    if (object instanceof TableDescriptor table) {
+      ids.add(table.storage());
+      table.triggers().forEach(trigger -> ids.add(trigger.id()));
+      table.indexes().forEach(index -> ids.addAll(List.of(index.id(), index.storage())));
+      table.checks().forEach(check -> ids.add(check.id()));
+      table.foreignKeys().forEach(key -> ids.add(key.id()));
+    } else if (object instanceof DomainDescriptor domain) {
+      domain.checks().forEach(check -> ids.add(check.id()));
+    } else if (object instanceof SequenceDescriptor sequence) {
+      ids.add(sequence.position());
+    }
+    return Lists.filter(ids, id -> id != 0);
+  }
+}
