@@ -179,7 +179,7 @@ final class Holdings {
             around.serving(),
             resources.config().replica(),
             Evaluation.onCaller(
-                resources.evaluation(), resources.storage().readThreads(), resources.timer()),
+                resources.evaluation(), resources.storage().readThreads(), resources.shardTimers()),
             metrics,
             around.listener());
     around.opening(replica);

@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
@@ -96,22 +97,31 @@ public final class Node implements AutoCloseable {
       ExecutorService evaluation,
       ExecutorService scans,
       ExecutorService background,
+      ScheduledExecutorService shardTimers,
       ScheduledExecutorService timer) {
+    /// Scans wait for the disk, but more threads would take the processors from short requests.
+    private static final int SCAN_THREADS_PER_CORE = 2;
+
     static Pools start() {
       int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
       return new Pools(
           Executors.newFixedThreadPool(
               cores, Thread.ofPlatform().daemon().name("halcyon-evaluation-", 0).factory()),
           Executors.newFixedThreadPool(
-              cores, Thread.ofPlatform().daemon().name("halcyon-scan-", 0).factory()),
+              SCAN_THREADS_PER_CORE * cores,
+              Thread.ofPlatform().daemon().name("halcyon-scan-", 0).factory()),
           Executors.newThreadPerTaskExecutor(
               Thread.ofVirtual().name("halcyon-background-", 0).factory()),
+          Executors.newScheduledThreadPool(
+              Machine.current().onePer(4, 1, 8),
+              Thread.ofPlatform().daemon().name("halcyon-shard-timer-", 0).factory()),
           Executors.newSingleThreadScheduledExecutor(
               Thread.ofPlatform().daemon().name("halcyon-timer").factory()));
     }
 
     void close() {
       timer.shutdownNow();
+      shardTimers.shutdownNow();
       background.shutdownNow();
       scans.shutdownNow();
       evaluation.shutdownNow();
@@ -348,6 +358,7 @@ public final class Node implements AutoCloseable {
         watches,
         pools.evaluation(),
         pools.background(),
+        pools.shardTimers(),
         pools.timer(),
         this::replicaFailed);
   }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peerSecurity null: connections between nodes are not protected
 /// @param evaluation a few platform threads for the evaluation of writes and resumed reads
 /// @param background a virtual thread for each task that may block
+/// @param shardTimers end the shards' delays and run the short turns that follow
 /// @param timer fires periodic duties; its tasks must be short
 /// @param onReplicaFailure told when a replica has stopped for good
 record NodeResources(
@@ -46,6 +47,7 @@ record NodeResources(
     Watches watches,
     Executor evaluation,
     ExecutorService background,
+    ScheduledExecutorService shardTimers,
     ScheduledExecutorService timer,
     BiConsumer<ShardId, Failure> onReplicaFailure) {
   void replicaFailed(ShardId shard, Failure failure) {

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.runtime.Machine;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -10,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads that a host's replicas share beside Ratis's own: one for news, one for flushes, one
-/// for each checkpoint that is wanted, one that watches. What waits for them is bounded by the
+/// The threads that a host's replicas share beside Ratis's own: one for news, a few for flushes,
+/// one for each checkpoint that is wanted, one that watches. What waits for them is bounded by the
 /// number of replicas, since each has at most one task of a kind.
 ///
 /// Tasks that come after {@link #close} are dropped.
@@ -26,7 +27,9 @@ final class HostThreads implements AutoCloseable {
 
   HostThreads(String node) {
     news = Executors.newSingleThreadExecutor(named(node + "-raft-news"));
-    disk = Executors.newSingleThreadExecutor(named(node + "-raft-flush"));
+    disk =
+        Executors.newFixedThreadPool(
+            Machine.current().onePer(4, 1, 4), named(node + "-raft-flush"));
     fetch = Executors.newCachedThreadPool(named(node + "-raft-fetch"));
     watch = Executors.newSingleThreadScheduledExecutor(named(node + "-raft-watch"));
   }
