@@ -49,7 +49,8 @@ public final class StorageEnvironment implements AutoCloseable {
             : null;
     Env env = Env.getDefault();
     env.setBackgroundThreads(config.backgroundJobs(), Priority.LOW);
-    env.setBackgroundThreads(Math.max(1, config.backgroundJobs() / 2), Priority.HIGH);
+    // With one thread, the flush of a quiet store would queue behind those of a busy one.
+    env.setBackgroundThreads(Math.max(2, config.backgroundJobs() / 2), Priority.HIGH);
   }
 
   /// Allocates the shared parts; loads the native library on first use.

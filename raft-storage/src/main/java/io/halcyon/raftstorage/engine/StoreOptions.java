@@ -50,6 +50,16 @@ final class StoreOptions implements AutoCloseable {
   /// order, so the place of the last one is the place of the next, and the search for it is spared.
   private static final String OUTCOME_SESSION = "rocksdb.FixedPrefix.12";
 
+  /// A write stall holds up every table of a shard. With more than three memtables RocksDB delays
+  /// writes in proportion to their size before it stops them, so small ones keep moving.
+  private static final int MEMTABLES_MAX = 5;
+
+  /// The default is the rate limit of compactions, which is too high to prevent a stop.
+  private static final long DELAYED_BYTES_PER_SECOND_PER_JOB = 8 * MIB;
+
+  private static final int LEVEL_0_DELAY_FILES = 36;
+  private static final int LEVEL_0_STOP_FILES = 60;
+
   private final DBOptions database;
   private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
   private final List<AutoCloseable> owned = new ArrayList<>();
@@ -65,6 +75,7 @@ final class StoreOptions implements AutoCloseable {
         .setMaxOpenFiles(config.openFilesMax())
         .setMaxBackgroundJobs(config.backgroundJobs())
         .setMaxSubcompactions(Math.max(1, config.backgroundJobs() / 4))
+        .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND_PER_JOB * config.backgroundJobs())
         .setBytesPerSync(MIB)
         .setMaxManifestFileSize(4 * MIB)
         .setManifestPreallocationSize(64 * KIB)
@@ -107,7 +118,9 @@ final class StoreOptions implements AutoCloseable {
         .setWriteBufferSize(writeBuffer)
         // Small arena blocks: eight families of several shards share one memtable budget.
         .setArenaBlockSize(small ? 32 * KIB : 128 * KIB)
-        .setMaxWriteBufferNumber(3)
+        .setMaxWriteBufferNumber(MEMTABLES_MAX)
+        .setLevel0SlowdownWritesTrigger(LEVEL_0_DELAY_FILES)
+        .setLevel0StopWritesTrigger(LEVEL_0_STOP_FILES)
         .setTargetFileSizeBase(Math.clamp(2 * memtableBytes, 16 * MIB, 64 * MIB))
         .setMaxBytesForLevelBase(Math.max(8 * memtableBytes, 64 * MIB))
         .setLevelCompactionDynamicLevelBytes(true)
@@ -132,10 +145,7 @@ final class StoreOptions implements AutoCloseable {
     if (outcomes || family == ColumnFamily.HISTORY) {
       // With the same number, all replicas of a cluster under even load compact at about one time.
       int files = BUCKET_FILES + Randomness.unseeded().nextInt(BUCKET_FILES);
-      options
-          .setLevel0FileNumCompactionTrigger(files)
-          .setLevel0SlowdownWritesTrigger(3 * BUCKET_FILES)
-          .setLevel0StopWritesTrigger(5 * BUCKET_FILES);
+      options.setLevel0FileNumCompactionTrigger(files);
     }
     if (family == ColumnFamily.HISTORY) {
       // Most of it is dropped within minutes, before it has left the first level.
@@ -181,10 +191,11 @@ final class StoreOptions implements AutoCloseable {
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true)
             .setOptimizeFiltersForMemory(true);
-    if (family.access() == ColumnFamily.Access.POINT) {
+    // Intents are few until a large transaction writes millions, and every write looks for one.
+    if (family.access() == ColumnFamily.Access.POINT || family == ColumnFamily.INTENTS) {
       table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY))).setWholeKeyFiltering(true);
     }
-    if (family == ColumnFamily.NEWEST) {
+    if (family == ColumnFamily.NEWEST || family == ColumnFamily.INTENTS) {
       // In pieces of 4 KiB: once they no longer fit the cache, each read would else load the whole
       // filter and index of a table.
       table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
