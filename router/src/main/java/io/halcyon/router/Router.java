@@ -294,6 +294,7 @@ public final class Router implements AutoCloseable {
     // First to go: a session that waits for its job would be waited for in vain.
     engine.jobs().start();
     closers.push(engine.jobs()::close);
+    closers.push(engine::releaseCatalogLease);
   }
 
   private void keepHistory(

@@ -35,7 +35,8 @@ public record SqlConfig(
     @Describe("Maximum total size of spill files (53100); 0 disables spilling.") long spillBytesMax,
     @Describe(
             "How long transactions may use this router's cached catalog without revalidating "
-                + "it, and so the longest that DDL waits for the cache. 0s revalidates every time.")
+                + "it. DML outlasts an outage of the catalog's shard of three quarters of this; DDL "
+                + "waits this long for a failed router. 0s revalidates every time.")
         Duration catalogLease,
     @Describe(
             "How long a router keeps a schema change job without a heartbeat before another "
@@ -53,7 +54,7 @@ public record SqlConfig(
           4L << 30,
           null,
           64L << 30,
-          Duration.ofSeconds(2),
+          Duration.ofSeconds(6),
           EngineConfig.DEFAULT.jobLease());
 
   public SqlConfig {

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.LeaseStore;
 import io.halcyon.sql.error.SqlError;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +27,25 @@ import org.slf4j.LoggerFactory;
 /// F1*, 2013, section 3), but held against timestamps of the database, so that no clock is trusted
 /// (docs/adr/0016).
 ///
-/// A lease is taken in the background when transactions ask for one, renewed when half of it has
-/// passed, and lapses when nobody asks. {@link SchemaChange} makes all processes give theirs back.
-/// Thread-safe.
+/// A lease is taken in the background when transactions ask for one, and renewed early, so that it
+/// outlasts a failover of the catalog's shard. It is returned when it has long been unused, or when
+/// a {@link SchemaChange} has raised a fence. Thread-safe.
 final class CatalogLeases {
   private static final Logger log = LoggerFactory.getLogger(CatalogLeases.class);
+
+  private static final int RENEWALS_PER_LEASE = 6;
+
+  /// An unused lease is kept for this many times its length.
+  private static final int IDLE_LENGTHS = 10;
+
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  /// Transactions that end within this time after a fence need no metadata locks.
+  private static final Duration GRACE = Duration.ofMillis(100);
+
+  private static final Duration MARGIN_MAX = Duration.ofMillis(500);
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
   private final Storage storage;
   private final Function<StorageTransaction, LayoutCache> layouts;
@@ -40,10 +56,13 @@ final class CatalogLeases {
   // Guarded by `row`: who changes what is stored for this process.
   private final Object row = new Object();
   private final Set<Lease> draining = new HashSet<>();
-  // Not under `row`, which is held while the cluster is waited for. Raised before a lease is left.
+  private boolean stored;
+  // Not under `row`, which is held while the cluster is waited for. Raised before a commit ends.
   private final AtomicLong unsettledUntil = new AtomicLong();
   private volatile @Nullable Lease current;
   private volatile long notBeforeNanos;
+  private volatile long usedNanos;
+  private volatile boolean closed;
 
   /// @param layouts of the version that a transaction reads
   /// @param length of a lease; zero for none
@@ -57,66 +76,82 @@ final class CatalogLeases {
     this.length = length;
     this.nanoTime = nanoTime;
     this.notBeforeNanos = nanoTime.getAsLong();
+    this.usedNanos = notBeforeNanos;
   }
 
   /// Returns the lease, entered; null if there is none now. Never blocks.
   @Nullable Lease enter() {
-    if (length.isZero()) {
+    if (length.isZero() || closed) {
       return null;
     }
     Lease lease = current;
     long now = nanoTime.getAsLong();
-    long age = lease == null ? Long.MAX_VALUE : now - lease.takenNanos();
-    if (age > length.toNanos() / 2) {
+    // Written rarely, because all statements read it.
+    if (now - usedNanos > renewalNanos()) {
+      usedNanos = now;
+    }
+    if (lease == null || now - lease.term().takenNanos() > renewalNanos()) {
       askInBackground(now);
     }
     // The local clock decides nothing but whether it is worth trying.
-    return lease != null && age <= usableNanos() && lease.enter() ? lease : null;
+    return lease != null && lasts(lease, now) && lease.enter() ? lease : null;
   }
 
-  private long usableNanos() {
-    return length.toNanos() / 4 * 3;
+  private long renewalNanos() {
+    return length.toNanos() / RENEWALS_PER_LEASE;
   }
 
   /// Returns whether a lease keeps changes away for a while yet, as far as the local clock tells.
   boolean lasts(Lease lease) {
-    return nanoTime.getAsLong() - lease.takenNanos() <= usableNanos();
+    return lasts(lease, nanoTime.getAsLong());
   }
 
-  /// Has those lock their tables who are still in a lease when it is about to run out, so that
-  /// changes of the schema go on waiting for them.
-  private void handOverInTime(Lease lease, long taken) {
-    Thread.ofVirtual()
-        .name("halcyon-sql-catalog-lease")
-        .start(() -> {
-          for (long left = usableNanos() - (nanoTime.getAsLong() - taken);
-              left >= 0;
-              left = usableNanos() - (nanoTime.getAsLong() - taken)) {
-            LockSupport.parkNanos(left + 1);
-          }
-          if (lease.takenNanos() == taken) {
-            lease.sheltered().forEach(claims -> Thread.startVirtualThread(claims::lockFree));
-          }
-        });
+  private boolean lasts(Lease lease, long now) {
+    long margin = Math.min(length.toNanos() / 4, MARGIN_MAX.toNanos());
+    return !lease.revoked() && now - lease.term().takenNanos() <= length.toNanos() - margin;
+  }
+
+  private static Thread inBackground(Runnable work) {
+    return Thread.ofVirtual().name("halcyon-sql-catalog-lease").start(work);
+  }
+
+  /// Asks for the next term of a lease until that is granted or this one is about to expire.
+  private void renewAfter(Lease lease, Lease.Term term) {
+    while (!lease.closed() && lease.term().equals(term)) {
+      long now = nanoTime.getAsLong();
+      long untilDue = term.takenNanos() + renewalNanos() - now;
+      if (now - usedNanos > IDLE_LENGTHS * length.toNanos() && !lease.used()) {
+        release(Duration.ZERO);
+      } else if (!lasts(lease, now)) {
+        var _ = lockTablesOfUsers(lease);
+        return;
+      } else if (untilDue <= 0) {
+        askInBackground(now);
+      }
+      LockSupport.parkNanos(untilDue > 0 ? untilDue : Math.min(RETRY.toNanos(), renewalNanos()));
+    }
+  }
+
+  /// Takes metadata locks for the users of a lease, so that DDL goes on waiting for them.
+  private static List<Thread> lockTablesOfUsers(Lease lease) {
+    return Lists.map(lease.sheltered(), claims -> inBackground(claims::lockFree));
   }
 
   private void askInBackground(long now) {
-    if (now - notBeforeNanos < 0 || !asking.compareAndSet(false, true)) {
+    if (now - notBeforeNanos < 0 || asking.get() || !asking.compareAndSet(false, true)) {
       return;
     }
-    Thread.ofVirtual()
-        .name("halcyon-sql-catalog-lease")
-        .start(() -> {
-          try {
-            ask();
-          } catch (HalcyonException | SqlError e) {
-            // Transactions read the version until the next try.
-            log.atDebug().addKeyValue("problem", e.getMessage()).log("no lease of the catalog");
-            later(length);
-          } finally {
-            asking.set(false);
-          }
-        });
+    inBackground(() -> {
+      try {
+        ask();
+      } catch (HalcyonException | SqlError e) {
+        // Without a lease transactions read the version.
+        log.atDebug().addKeyValue("problem", e.getMessage()).log("no lease of the catalog");
+        LockSupport.parkNanos(RETRY.toNanos());
+      } finally {
+        asking.set(false);
+      }
+    });
   }
 
   private void later(Duration pause) {
@@ -130,7 +165,7 @@ final class CatalogLeases {
     }
   }
 
-  /// Returns false if there is a fence.
+  /// Returns false if there is a fence, or the process is stopping.
   private boolean tryToTake() {
     synchronized (row) {
       long asked = nanoTime.getAsLong();
@@ -139,13 +174,13 @@ final class CatalogLeases {
         LayoutCache read = layouts.apply(transaction);
         List<LeaseStore.Held> fences = LeaseStore.fences(transaction);
         long readAt = transaction.readTimestamp();
-        if (fences.stream().anyMatch(fence -> fence.until() >= readAt)) {
+        if (closed || fences.stream().anyMatch(fence -> fence.until() >= readAt)) {
           return false;
         }
         long until = readAt + HlcTimestamp.packMillis(length.toMillis());
         LeaseStore.putLease(transaction, holder, until);
         transaction.commit();
-        granted(read, until, asked);
+        granted(read, new Lease.Term(readAt, until, asked));
         return true;
       } finally {
         transaction.rollback();
@@ -153,46 +188,75 @@ final class CatalogLeases {
     }
   }
 
-  private void granted(LayoutCache read, long until, long asked) {
-    Lease lease = current;
-    if (lease != null && !lease.closed() && lease.version() == read.snapshot().version()) {
-      lease.extend(until, asked);
+  private void granted(LayoutCache read, Lease.Term term) {
+    Lease old = current;
+    Lease lease;
+    if (old != null && old.version() == read.snapshot().version()) {
+      lease = old;
+      lease.extend(term);
     } else {
-      if (lease != null) {
-        retire(lease);
+      if (old != null) {
+        retire(old);
       }
-      lease = new Lease(read, until, asked);
+      lease = new Lease(read, term);
       current = lease;
     }
-    handOverInTime(lease, asked);
+    stored = true;
+    inBackground(() -> renewAfter(lease, term));
   }
 
-  /// Uses a lease no more; it is given back when its last user has left.
   private void retire(Lease lease) {
     lease.close();
-    draining.add(lease);
-  }
-
-  /// A user has left.
-  void left(Lease lease, Claims claims) {
-    lease.leave(claims);
-    if (lease.closed() && !lease.used()) {
-      Thread.ofVirtual().name("halcyon-sql-catalog-lease").start(this::giveBack);
+    if (lease.used()) {
+      draining.add(lease);
+      inBackground(() -> drain(lease));
     }
   }
 
-  /// A commit under a lease may still happen: nothing may be given back before it has passed.
-  void unsettled(Lease lease) {
-    unsettledUntil.accumulateAndGet(lease.until(), Math::max);
+  /// Ends all reliance on a closed lease without waiting for open transactions.
+  private void drain(Lease lease) {
+    waitWhile(lease::used, GRACE);
+    lease.revoke();
+    List<Thread> locking = lockTablesOfUsers(lease);
+    waitWhile(() -> lease.committing() || Lists.any(locking, Thread::isAlive), length);
+    if (lease.committing()) {
+      unsettled(lease.term().expiry());
+    }
+    synchronized (row) {
+      draining.remove(lease);
+    }
+    giveBack();
   }
 
-  /// Makes this process use its lease no more, for a change of the schema, and gives it back if it
-  /// has no users.
+  private static void waitWhile(BooleanSupplier condition, Duration limit) {
+    for (long left = limit.dividedBy(POLL); left > 0 && condition.getAsBoolean(); left--) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  /// A commit that relies on a lease up to a timestamp may still happen: the stored lease must
+  /// reach that far.
+  void unsettled(long until) {
+    unsettledUntil.accumulateAndGet(until, Math::max);
+  }
+
+  /// Gives the lease back for DDL, at once if it has no users. More DDL is likely to follow, so the
+  /// next is taken only after a pause.
   void surrender() {
+    release(Duration.ofNanos(2 * renewalNanos()));
+  }
+
+  /// Gives the lease back for good, so that DDL on other routers need not wait for its expiry.
+  void close() {
+    closed = true;
+    waitWhile(inBackground(this::surrender)::isAlive, CLOSE_WAIT);
+  }
+
+  private void release(Duration pause) {
     synchronized (row) {
       Lease lease = current;
       current = null;
-      later(length);
+      later(pause);
       if (lease != null) {
         retire(lease);
       }
@@ -203,11 +267,10 @@ final class CatalogLeases {
   /// Gives back what is stored for this process, if no transaction relies on it.
   private void giveBack() {
     synchronized (row) {
-      boolean free = current == null && draining.stream().noneMatch(Lease::used);
-      if (!free || draining.isEmpty()) {
+      if (!stored || current != null || !draining.isEmpty()) {
         return;
       }
-      draining.clear();
+      stored = false;
       try {
         storage.change(this::giveBack);
       } catch (HalcyonException e) {

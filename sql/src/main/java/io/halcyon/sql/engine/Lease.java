@@ -1,27 +1,34 @@
 package io.halcyon.sql.engine;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /// A promise that the catalog stays at one version up to a timestamp: transactions that read and
-/// commit at or below it need not look at the version. Used by many at a time; they are counted, so
-/// that it can be given back when the last has ended. Thread-safe.
+/// commit at or below it need not read the version.
+///
+/// Thread-safe and free of monitors, because every statement uses it. {@link CatalogLeases} orders
+/// the calls of `extend`, `close` and `revoke`. Users announce themselves before they check a flag,
+/// and the owner sets the flag before it looks for users, so one always sees the other.
 final class Lease {
   private final LayoutCache layouts;
-  private final Set<Claims> sheltered = new HashSet<>();
-  private long until;
-  private long takenNanos;
-  private int users;
-  private boolean closed;
+  private final Set<Claims> sheltered = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger users = new AtomicInteger();
+  private final AtomicInteger commits = new AtomicInteger();
+  private volatile Term term;
+  private volatile boolean closed;
+  private volatile boolean revoked;
 
-  /// @param layouts of the version
-  /// @param until the last timestamp for which it is promised
+  /// @param readAt the timestamp at which the version was read
+  /// @param expiry the last timestamp for which it is promised
   /// @param takenNanos local time just before it was asked for
-  Lease(LayoutCache layouts, long until, long takenNanos) {
+  record Term(long readAt, long expiry, long takenNanos) {}
+
+  Lease(LayoutCache layouts, Term term) {
     this.layouts = layouts;
-    this.until = until;
-    this.takenNanos = takenNanos;
+    this.term = term;
   }
 
   LayoutCache layouts() {
@@ -32,53 +39,81 @@ final class Lease {
     return layouts.snapshot().version();
   }
 
-  synchronized long until() {
-    return until;
+  Term term() {
+    return term;
   }
 
-  synchronized long takenNanos() {
-    return takenNanos;
+  /// Returns up to which timestamp the version is current. Ask after a read, or after {@link
+  /// #beginCommit}: the answer drops when the lease is revoked.
+  long until() {
+    return revoked ? term.readAt() : term.expiry();
   }
 
-  /// It was promised for longer.
-  synchronized void extend(long later, long nanos) {
-    until = Math.max(until, later);
-    takenNanos = nanos;
+  void extend(Term later) {
+    term = later;
   }
 
-  /// Counts a user; returns false if it is used no more.
-  synchronized boolean enter() {
-    if (closed) {
+  /// Counts a user; returns false if the lease is closed.
+  boolean enter() {
+    return countUnless(users, () -> closed);
+  }
+
+  /// Keeps the stored lease in place until {@link #endCommit}; returns false, and does not, if it
+  /// is revoked.
+  boolean beginCommit() {
+    return countUnless(commits, () -> revoked);
+  }
+
+  private static boolean countUnless(AtomicInteger count, BooleanSupplier refused) {
+    count.incrementAndGet();
+    if (refused.getAsBoolean()) {
+      count.decrementAndGet();
       return false;
     }
-    users++;
     return true;
   }
 
-  /// Keeps the claims of a user, to be locked if it runs out before that has left.
-  synchronized void shelter(Claims claims) {
+  void endCommit() {
+    commits.decrementAndGet();
+  }
+
+  boolean committing() {
+    return commits.get() > 0;
+  }
+
+  /// Keeps the claims of a user, to be locked if the lease ends before the user has left.
+  void shelter(Claims claims) {
     sheltered.add(claims);
   }
 
-  synchronized List<Claims> sheltered() {
+  List<Claims> sheltered() {
     return List.copyOf(sheltered);
   }
 
-  synchronized void leave(Claims claims) {
-    users--;
+  void leave(Claims claims) {
     sheltered.remove(claims);
+    users.decrementAndGet();
   }
 
-  /// Lets nobody else use it.
-  synchronized void close() {
+  /// Admits no more users.
+  void close() {
     closed = true;
   }
 
-  synchronized boolean closed() {
+  boolean closed() {
     return closed;
   }
 
-  synchronized boolean used() {
-    return users > 0;
+  /// Makes the users of a closed lease treat it as expired.
+  void revoke() {
+    revoked = true;
+  }
+
+  boolean revoked() {
+    return revoked;
+  }
+
+  boolean used() {
+    return users.get() > 0;
   }
 }

@@ -203,7 +203,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     Lease held = lease;
     lease = null;
     if (held != null) {
-      leases.left(held, claims);
+      held.leave(claims);
     }
   }
 
@@ -300,10 +300,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   @Override
   public long commit(long notAfter) {
-    Lease held = lease;
+    Lease held = lease != null && lease.beginCommit() ? lease : null;
+    long until = until();
     boolean settled = false;
     try {
-      long until = until();
       for (int table : used) {
         inner.relyOn(new KeyRange(CatalogStore.objectKey(table), null, null), until);
       }
@@ -319,8 +319,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
           e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
       throw e;
     } finally {
-      if (!settled && held != null) {
-        leases.unsettled(held);
+      if (held != null) {
+        if (!settled) {
+          leases.unsettled(until);
+        }
+        held.endCommit();
       }
       locking = false;
       leave();

@@ -43,8 +43,11 @@ final class SchemaChange implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
 
-  /// For so long a fence is renewed, and so far it reaches beyond the usual, at most.
-  private static final Duration KEPT = Duration.ofMinutes(10);
+  /// For so long a fence is renewed, at most.
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  /// So far a fence reaches beyond the usual for a slow commit, at most.
+  private static final Duration COMMIT_MAX = Duration.ofMinutes(10);
 
   /// For so many ticks the change may wait for locks of rows while its gates are closed.
   private static final int TICKS_OF_LOCKING = 3;
@@ -89,7 +92,7 @@ final class SchemaChange implements AutoCloseable {
   ///   commit
   void keepLeasesAway(Duration age) {
     long ticks =
-        HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), KEPT.toMillis()));
+        HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
     long raised = raise(ticks);
     if (!kept) {
       kept = true;

@@ -166,6 +166,12 @@ public final class StoredEngine implements SqlEngine {
     return memory;
   }
 
+  /// Returns the catalog lease and takes no other; statements still work. Blocks for a second at
+  /// most.
+  public void releaseCatalogLease() {
+    leases.close();
+  }
+
   /// Returns the long changes of the schema.
   public Jobs jobs() {
     return jobs;
@@ -247,7 +253,7 @@ public final class StoredEngine implements SqlEngine {
       Lease lease = leased ? leases.enter() : null;
       if (lease != null && lease.layouts().snapshot().find(database) == null) {
         // It may have passed unnoticed, and the database have been made since.
-        leases.left(lease, claims);
+        lease.leave(claims);
         lease = null;
       }
       transaction =
