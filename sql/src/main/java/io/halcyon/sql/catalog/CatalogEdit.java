@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog as a transaction changes it: a committed version, and what the transaction has made
@@ -140,8 +141,10 @@ public final class CatalogEdit {
   /// Writes the changes.
   ///
   /// @param level the cluster version
-  public void write(StorageTransaction transaction, int level) {
-    new CatalogWriter(transaction, level).write(stored(base), stored(snapshot()), state.shared());
+  /// @param locked tells the tables that the transaction has locked against readers
+  public void write(StorageTransaction transaction, int level, IntPredicate locked) {
+    new CatalogWriter(transaction, level)
+        .write(stored(base), stored(snapshot()), state.shared(), locked);
   }
 
   private static CatalogSnapshot stored(CatalogSnapshot catalog) {

@@ -37,7 +37,9 @@ public enum CatalogIndex {
   CATALOG_LOG(19),
   STATISTICS_LOG(20),
   /// See `sql.statistics.StatisticsStore`.
-  STATISTICS_VERSION(21);
+  STATISTICS_VERSION(21),
+  /// See {@link ReadVersions}.
+  READ_VERSIONS(22);
 
   /// Number of the table that the catalog is.
   private static final int TABLE = 1;

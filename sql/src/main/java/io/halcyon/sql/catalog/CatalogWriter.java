@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /// Writes one change of the catalog: its rows, its log entry and the next version. Not thread-safe.
 final class CatalogWriter {
@@ -31,10 +32,16 @@ final class CatalogWriter {
   ///
   /// @param before the whole catalog, at the version that the transaction has read
   /// @param ids of the objects to write, or to remove if `after` lacks them
-  void write(CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids) {
+  /// @param locked tells the tables that were locked against readers, whatever has become of them
+  void write(
+      CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids, IntPredicate locked) {
     Map<Integer, Difference> changes = new TreeMap<>();
     ids.forEach(id -> changes.put(id, new Difference(before.find(id), after.find(id))));
+    Set<Integer> forReaders = Concerned.forReaders(before, after);
     for (int id : Concerned.tables(before, after)) {
+      if (forReaders.contains(id) || locked.test(id)) {
+        ReadVersions.write(transaction, id, before.version() + 1, after.find(id) == null);
+      }
       if (after.find(id) instanceof TableDescriptor table
           && table.version() == before.table(id).version()) {
         changes.put(id, new Difference(before.find(id), table.next()));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Which tables a change of the catalog concerns: a transaction that has used one of them by the
@@ -17,10 +18,20 @@ public final class Concerned {
 
   /// Returns their ids. Tables that are new or temporary are nobody's concern.
   public static SortedSet<Integer> tables(CatalogSnapshot from, CatalogSnapshot to) {
+    return tables(from, to, _ -> true);
+  }
+
+  /// Returns those that concern even a transaction that has only read them.
+  public static SortedSet<Integer> forReaders(CatalogSnapshot from, CatalogSnapshot to) {
+    return tables(from, to, change -> !ReadVersions.readsAlike(change.old(), change.now()));
+  }
+
+  private static SortedSet<Integer> tables(
+      CatalogSnapshot from, CatalogSnapshot to, Predicate<Difference> counts) {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
     SortedSet<Integer> ids = new TreeSet<>();
-    for (Difference change : Difference.between(before, after)) {
+    for (Difference change : Lists.filter(Difference.between(before, after), counts)) {
       if (change.latest() instanceof TableDescriptor table) {
         ids.add(table.id());
         ids.addAll(parents(change));

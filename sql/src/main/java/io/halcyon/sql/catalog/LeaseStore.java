@@ -13,8 +13,8 @@ import java.util.List;
 /// Keys: `table 1 | index 4 | holder (8)`, with the timestamp until which the holder may go by the
 /// version that it read when it wrote this; `table 1 | index 5 | change (8)`, with the timestamp
 /// until which nobody may take a lease. What has passed means nothing. `table 1 | index 6 | table
-/// (4)` is locked, never written: by changes of the table's schema, and by those who use it.
-/// Stateless.
+/// (4)` is locked, never written: by changes of the table's schema, and by those who use it; the
+/// negated id stands for its writers. Stateless.
 public final class LeaseStore {
 
   private LeaseStore() {}

@@ -309,6 +309,18 @@ public record TableDescriptor(
     return draft.done();
   }
 
+  /// Returns it without the comments on itself and on its parts.
+  TableDescriptor uncommented() {
+    Draft draft = new Draft(this);
+    draft.comment = null;
+    draft.constraintComments = Map.of();
+    draft.columns = Lists.map(columns, column -> column.commented(null));
+    draft.indexes = Lists.map(indexes, index -> index.commented(null));
+    draft.triggers = Lists.map(triggers, each -> each.with(each.name(), each.enabled(), null));
+    draft.security = security.changing(policy -> policy.named(policy.name(), null));
+    return draft.done();
+  }
+
   /// Returns the table as a materialized view.
   public TableDescriptor materializing(Materialized view) {
     Draft draft = new Draft(this);

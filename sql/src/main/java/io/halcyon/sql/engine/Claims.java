@@ -33,11 +33,11 @@ final class Claims implements AutoCloseable {
     this.gates = new Gates(storage, LockStrength.SHARE);
   }
 
-  /// Takes note of tables; returns whether there are any that are not locked.
+  /// Takes note of gates; returns whether there are any that are not locked.
   synchronized boolean want(Collection<Integer> tables) {
     newest = Lists.filter(tables, table -> !wanted.contains(table));
     if (wanted.addAll(newest)) {
-      shown.note(this, TableUses.Kind.USES, wanted);
+      shown.note(this, TableUses.Kind.USES, tablesInUse());
     }
     return !gates.holds(wanted);
   }
@@ -57,16 +57,18 @@ final class Claims implements AutoCloseable {
               });
     } finally {
       shown.forget(gates);
-      shown.note(this, TableUses.Kind.USES, wanted);
+      shown.note(this, TableUses.Kind.USES, tablesInUse());
     }
+  }
+
+  private List<Integer> tablesInUse() {
+    return Lists.filter(wanted, gate -> !Gates.isOfWriters(gate));
   }
 
   private void showWaiting() {
     shown.note(
-        this,
-        TableUses.Kind.USES,
-        wanted.stream().filter(table -> !newest.contains(table)).toList());
-    shown.note(gates, TableUses.Kind.AWAITS_USE, newest);
+        this, TableUses.Kind.USES, Lists.filter(tablesInUse(), table -> !newest.contains(table)));
+    shown.note(gates, TableUses.Kind.AWAITS_USE, Gates.tables(newest));
   }
 
   /// Locks those that no change has yet. The transaction can end meanwhile, however long the

@@ -5,6 +5,7 @@ import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.catalog.CatalogEdit;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
@@ -25,6 +26,7 @@ import io.halcyon.sql.table.Deferrals;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -79,15 +81,21 @@ public final class EngineTransaction {
         new Changes(
             storage,
             this::snapshot,
-            this::used,
+            this::written,
             tables,
             mode.isolation(),
             new Deferrals(() -> engine.memory().statement(() -> false)));
   }
 
-  /// Returns the layout of a table that is read or written.
+  /// Returns the layout of a table that is read.
   private TableLayout used(long id) {
-    storage.use((int) id, committed.snapshot());
+    storage.use((int) id, false, committed.snapshot());
+    return layout(id);
+  }
+
+  /// Returns the layout of a table that may be written.
+  private TableLayout written(long id) {
+    storage.use((int) id, true, committed.snapshot());
     return layout(id);
   }
 
@@ -215,23 +223,26 @@ public final class EngineTransaction {
   /// A statement is about to use tables: changes of their schema wait from now on until the
   /// transaction has ended, and it waits for those under way.
   ///
+  /// @param written those of them that it may write to
   /// @return false if one has changed: the transaction goes by another catalog then
   /// @throws io.halcyon.sql.error.SqlError 40001, if it cannot
-  boolean claim(Collection<Integer> ids) {
+  boolean claim(Collection<Integer> ids, Collection<Integer> written) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
+    List<Integer> wanted = new ArrayList<>(shared);
+    wanted.addAll(Gates.ofWriters(Lists.filter(shared, written::contains)));
     // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
     // waiting there; nor can one go on by another catalog whose snapshot must stay.
     if (mode.readOnly()
         || edit.changed()
         || gates.mayBeClosed()
         || callers().holdSnapshot()
-        || !storage.claim(shared, patience())) {
+        || !storage.claim(wanted, patience())) {
       return true;
     }
     CatalogSnapshot newest = engine.catalog();
     for (int id : shared) {
-      if (!seen.sameTable(id, newest)) {
+      if (!storage.isUsable(id, written.contains(id), seen, newest)) {
         advance();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw CatalogStore.changedMeanwhile(seen.table(id));
@@ -242,6 +253,12 @@ public final class EngineTransaction {
     return true;
   }
 
+  /// As {@link #claim}, for a table and all that its foreign keys reach.
+  boolean claimToWrite(TableDescriptor table) {
+    Set<Integer> reached = snapshot().reachedFrom(table.id());
+    return claim(reached, reached);
+  }
+
   Patience patience() {
     return patience.get();
   }
@@ -250,18 +267,33 @@ public final class EngineTransaction {
   boolean leavesToOthers(int table) {
     return isShared(committed.snapshot(), table)
         && !changes.touched().contains(table)
-        && !gates.hasClosed(List.of(table));
+        && !gates.hasClosed(Gates.ofWriters(List.of(table)));
   }
 
   /// Waits until no other transaction uses tables, keeps it so, and moves the snapshot up to there.
   ///
+  /// @param onlyWriters whether their readers may go on
   /// @param meanwhile is run before each try to keep them away
-  void keepOthersAway(Collection<Integer> ids, Runnable meanwhile) {
-    List<Integer> shared = ids.stream().filter(id -> isShared(committed.snapshot(), id)).toList();
-    if (shared.isEmpty() || gates.hasClosed(shared)) {
-      return;
+  void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Runnable meanwhile) {
+    List<Integer> shared = Lists.filter(ids, id -> isShared(committed.snapshot(), id));
+    List<Integer> wanted = onlyWriters ? writeGates(shared) : shared;
+    if (!wanted.isEmpty() && !gates.hasClosed(wanted)) {
+      closeGates(wanted, storage.hasLocked(), meanwhile);
     }
-    closeGates(shared, storage.hasLocked(), meanwhile);
+  }
+
+  /// Routers of older releases lock no write gates.
+  private List<Integer> writeGates(List<Integer> tables) {
+    return engine.storage().level() >= CatalogLevel.INCREMENTAL ? Gates.ofWriters(tables) : tables;
+  }
+
+  /// Returns the gates that must be closed for the changes of the catalog to commit.
+  private List<Integer> concernedGates() {
+    Set<Integer> forReaders = Concerned.forReaders(committed.snapshot(), snapshot());
+    Set<Integer> all = Concerned.tables(committed.snapshot(), snapshot());
+    List<Integer> wanted = new ArrayList<>(forReaders);
+    wanted.addAll(writeGates(Lists.filter(all, table -> !forReaders.contains(table))));
+    return wanted;
   }
 
   /// As {@link #keepOthersAway}, until it has committed; but it waits for a second only, and then
@@ -277,12 +309,12 @@ public final class EngineTransaction {
   /// (docs/internals/catalog-and-ddl.md#metadata-locks). Gates can be lost or given up: then it
   /// loses to whoever has written meanwhile, or those lose who come later.
   void lock(List<Integer> ids) {
-    keepOthersAway(ids, () -> {});
+    keepOthersAway(ids, false, () -> {});
     var _ = adopt();
     changesSchema();
     long since = now();
     for (int id : Lists.filter(ids, each -> isShared(committed.snapshot(), each))) {
-      storage.relyOn(used(id).range(), since);
+      storage.relyOn(written(id).range(), since);
       edit.put(snapshot().table(id).next());
     }
     catalogChanged();
@@ -315,8 +347,7 @@ public final class EngineTransaction {
     var _ = storage.validateReads(true);
     storage.giveUpClaims();
     drafts.publish(edit.snapshot(), storage);
-    Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
-    gates.room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
+    gates.room().closeGates(concernedGates(), storage.hasLocked(), patience(), () -> {});
     Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
     gates.room().keepLeasesAway(age);
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
@@ -329,7 +360,7 @@ public final class EngineTransaction {
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw CatalogStore.changedMeanwhile();
     }
-    edit.write(storage, engine.storage().level());
+    edit.write(storage, engine.storage().level(), table -> gates.hasClosed(List.of(table)));
     return gates.room().commit(storage, notAfter);
   }
 

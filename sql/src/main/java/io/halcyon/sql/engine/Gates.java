@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.LeaseStore;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -19,6 +20,9 @@ import java.util.function.BooleanSupplier;
 /// early, be taken by another thread, and add no shard to a commit. They may be lost at any time;
 /// they decide who waits, never who is right (docs/adr/0048).
 ///
+/// A table has two gates. All its users share the one that has the table's id; its writers also
+/// share its {@linkplain #ofWriters write gate}.
+///
 /// Owned by one thread at a time.
 final class Gates implements AutoCloseable {
   /// How often one who waits is asked whether to go on.
@@ -32,6 +36,23 @@ final class Gates implements AutoCloseable {
   Gates(Storage storage, LockStrength strength) {
     this.storage = storage;
     this.strength = strength;
+  }
+
+  /// Returns the write gates of tables.
+  static List<Integer> ofWriters(List<Integer> tables) {
+    return Lists.map(tables, table -> -table);
+  }
+
+  static boolean isOfWriters(int gate) {
+    return gate < 0;
+  }
+
+  static int table(int gate) {
+    return Math.abs(gate);
+  }
+
+  static List<Integer> tables(Collection<Integer> gates) {
+    return gates.stream().map(Gates::table).distinct().toList();
   }
 
   boolean holds(Collection<Integer> tables) {

@@ -253,12 +253,13 @@ final class JobAttempt implements AutoCloseable {
 
   private void awaitRoom(EngineTransaction transaction, Rehearsal rehearsal, OnlinePass pass) {
     try {
-      transaction.keepOthersAway(
-          rehearsal.work().tables(),
-          () -> {
-            pass.catchUp();
-            save(rehearsal, pass);
-          });
+      new SchemaRunner(engine, transaction, statement)
+          .keepOthersAway(
+              rehearsal.work().tables(),
+              () -> {
+                pass.catchUp();
+                save(rehearsal, pass);
+              });
     } catch (HalcyonException e) {
       // A job may wait for longer than a transaction lives.
       if (e.failure() instanceof Failure.TxnEnded) {

@@ -72,7 +72,8 @@ final class Preparation {
             true,
             new PreparedStatement.OfQuery(bound.query(), bound.changes()),
             guard.uses(),
-            guard.tables());
+            guard.tables(),
+            guard.written());
       }
       case RoutineStatement.CallProcedure call -> call(call);
       case DataStatement.Lock lock -> lock(lock);
@@ -96,7 +97,8 @@ final class Preparation {
             bound.change().returning().given(),
             new PreparedStatement.OfChange(bound.change(), bound.beside()),
             guard.uses(),
-            guard.tables());
+            guard.tables(),
+            guard.written());
       }
       case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
         QueryBinder.Bound bound =
@@ -127,7 +129,8 @@ final class Preparation {
             true,
             new PreparedStatement.OfExplain(explained, options),
             guard.uses(),
-            guard.tables());
+            guard.tables(),
+            guard.written());
       }
       case TableStatement _,
           ObjectStatement _,
@@ -168,7 +171,8 @@ final class Preparation {
         true,
         new PreparedStatement.OfQuery(arguments, List.of()),
         guard.uses(),
-        guard.tables());
+        guard.tables(),
+        guard.written());
   }
 
   /// The modes that reading and writing take exclude nothing but changes of the schema, which wait
@@ -225,6 +229,7 @@ final class Preparation {
         false,
         meaning,
         guard.uses(),
-        guard.tables());
+        guard.tables(),
+        meaning instanceof PreparedStatement.OfLock ? guard.tables() : guard.written());
   }
 }

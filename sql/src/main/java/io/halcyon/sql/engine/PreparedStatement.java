@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param declared types that were given for its first parameters
 /// @param uses what it needs privileges for
 /// @param tables ids of those that it may touch
+/// @param written those of them whose rows it may change or lock
 record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
@@ -46,7 +47,8 @@ record PreparedStatement(
     boolean returnsRows,
     Meaning meaning,
     List<TableUse> uses,
-    List<Integer> tables) {
+    List<Integer> tables,
+    List<Integer> written) {
   /// What of a session decides what names mean, and whether they may be used.
   record Reader(String user, List<String> searchPath, boolean wantsPolicies) {
     private static final Reader ANY = new Reader("", List.of(), true);
@@ -106,6 +108,7 @@ record PreparedStatement(
         false,
         meaning,
         List.of(),
+        List.of(),
         List.of());
   }
 
@@ -120,7 +123,8 @@ record PreparedStatement(
         returnsRows,
         other,
         uses,
-        tables);
+        tables,
+        written);
   }
 
   /// @throws SqlError 08P01 if it has more parameters than are given; 42804 if one was made before

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.ReadVersions;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
@@ -36,6 +37,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Function<StorageTransaction, LayoutCache> catalogs;
   private final Claims claims;
   private final Set<Integer> used = new HashSet<>();
+  // Those of `used` that it may have written to.
+  private final Set<Integer> written = new HashSet<>();
+  private final ReadVersions readVersions;
   private final Scans scans = new Scans();
   private @Nullable Lease lease;
   private LayoutCache latest;
@@ -61,8 +65,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       CatalogLeases leases,
       Function<StorageTransaction, LayoutCache> catalogs,
       Claims claims,
+      ReadVersions readVersions,
       @Nullable Lease lease) {
     super(inner);
+    this.readVersions = readVersions;
     this.callers = new Callers(inner::swapSnapshot);
     this.database = database;
     this.leases = leases;
@@ -86,7 +92,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// Returns the last catalog that it knows of; the tables used so far are the same there.
+  /// Returns the last catalog that it knows of; the tables used so far are usable there.
   LayoutCache latest() {
     return latest;
   }
@@ -120,8 +126,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// @throws io.halcyon.sql.error.SqlError 40001, if a table has changed that it has used
   void catchUp() {
     LayoutCache now = catalogs.apply(inner).in(database);
-    for (int table : used) {
-      requireAlike(latest.snapshot(), now.snapshot(), table);
+    if (now.snapshot().version() != latest.snapshot().version()) {
+      for (int table : used) {
+        requireUsable(table, written.contains(table), latest.snapshot(), now.snapshot());
+      }
     }
     latest = now;
     readUntil = inner.readTimestamp();
@@ -134,10 +142,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// A table is read or written as a catalog has it.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed since
-  void use(int table, CatalogSnapshot seen) {
-    if (!used.contains(table) && isShared(seen, table)) {
-      requireAlike(seen, latest.snapshot(), table);
+  void use(int table, boolean writes, CatalogSnapshot seen) {
+    if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
+      requireUsable(table, writes, seen, latest.snapshot());
       used.add(table);
+      if (writes) {
+        written.add(table);
+      }
     }
   }
 
@@ -146,8 +157,14 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return committed.find(table) instanceof TableDescriptor known && !known.temporary();
   }
 
-  private static void requireAlike(CatalogSnapshot before, CatalogSnapshot now, int table) {
-    if (!before.sameTable(table, now)) {
+  /// Returns whether a table may still be used as an earlier catalog has it.
+  boolean isUsable(int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
+    return writes ? before.sameTable(table, now) : readVersions.stillReadable(table, before, now);
+  }
+
+  private void requireUsable(
+      int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
+    if (!isUsable(table, writes, before, now)) {
       throw CatalogStore.changedMeanwhile(before.table(table));
     }
   }
@@ -165,6 +182,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Nothing depends any more on the tables used so far.
   void forgetTables() {
     used.clear();
+    written.clear();
   }
 
   /// Keeps changes of the schema of tables away until it ends; waits for those under way.
@@ -305,7 +323,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     boolean settled = false;
     try {
       for (int table : used) {
-        inner.relyOn(new KeyRange(CatalogStore.objectKey(table), null, null), until);
+        byte[] key =
+            written.contains(table)
+                ? CatalogStore.objectKey(table)
+                : readVersions.keyToValidate(table);
+        inner.relyOn(new KeyRange(key, null, null), until);
       }
       if (presumes && inner.readTimestamp() == 0) {
         inner.relyOn(new KeyRange(CatalogStore.versionKey(), null, null), until);

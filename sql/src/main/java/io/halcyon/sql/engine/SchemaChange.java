@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.LeaseStore;
@@ -74,6 +75,7 @@ final class SchemaChange implements AutoCloseable {
 
   // Guarded by this. The fence is as it is stored; 0 if it is not.
   private final List<Gates> gates = new ArrayList<>();
+  private final List<Gates> shares = new ArrayList<>();
   private long fence;
 
   /// @param locking whether the change's transaction may be waiting for a lock, or is overdue
@@ -116,9 +118,13 @@ final class SchemaChange implements AutoCloseable {
     notAfter = raised;
   }
 
-  /// Returns whether the gates of tables have been closed, or given up on.
-  boolean hasClosed(Collection<Integer> tables) {
-    return closed.containsAll(tables);
+  /// Returns whether gates have been closed, or given up on. A table's gate stops its writers too.
+  boolean hasClosed(Collection<Integer> wanted) {
+    return wanted.stream().allMatch(this::hasClosed);
+  }
+
+  private boolean hasClosed(int gate) {
+    return closed.contains(gate) || closed.contains(Gates.table(gate));
   }
 
   /// Returns when no other transaction uses tables any more, and keeps it so until {@link #close}.
@@ -127,6 +133,7 @@ final class SchemaChange implements AutoCloseable {
   /// A change that may have something which those wait for would wait for ever: it tries once, and
   /// then goes on. One of them will lose.
   ///
+  /// @param tables their gates, or only their {@linkplain Gates#ofWriters write gates}
   /// @param impatient whether to try once in any case, as when its transaction may have locked rows
   /// @param meanwhile is run before each try
   void closeGates(
@@ -134,13 +141,17 @@ final class SchemaChange implements AutoCloseable {
     if (hasClosed(tables)) {
       return;
     }
+    if (Lists.any(tables, gate -> !hasClosed(gate) && hasClosed(Gates.ofWriters(List.of(gate))))) {
+      // Its own share of the table's gate would be in its way.
+      releaseShares();
+    }
     boolean once = impatient || !closed.isEmpty();
-    List<Integer> open = tables.stream().filter(table -> !closed.contains(table)).toList();
-    shown.note(open, TableUses.Kind.AWAITS_CHANGE, open);
+    List<Integer> open = tables.stream().filter(gate -> !hasClosed(gate)).toList();
+    shown.note(open, TableUses.Kind.AWAITS_CHANGE, Gates.tables(open));
     try {
       closeInTurns(open, once, patience.begin(), meanwhile);
       closed.addAll(open);
-      shown.note(this, TableUses.Kind.CHANGES, closed);
+      shown.note(this, TableUses.Kind.CHANGES, Lists.map(List.copyOf(closed), Gates::table));
     } finally {
       shown.forget(open);
     }
@@ -171,17 +182,23 @@ final class SchemaChange implements AutoCloseable {
 
   private boolean tryToClose(List<Integer> tables, BooleanSupplier goOn) {
     Gates taken = new Gates(storage, LockStrength.UPDATE);
+    // DDL that lets readers pass is one of them, so that it still takes turns with other DDL.
+    Gates shared = new Gates(storage, LockStrength.SHARE);
     boolean all = false;
     try {
-      all = taken.take(tables, goOn);
+      all =
+          shared.take(Gates.tables(Lists.filter(tables, Gates::isOfWriters)), goOn)
+              && taken.take(tables, goOn);
       return all;
     } finally {
       if (all) {
         synchronized (this) {
           gates.add(taken);
+          shares.add(shared);
         }
       } else {
         taken.close();
+        shared.close();
       }
     }
   }
@@ -257,7 +274,13 @@ final class SchemaChange implements AutoCloseable {
     }
   }
 
+  private synchronized void releaseShares() {
+    shares.forEach(Gates::close);
+    shares.clear();
+  }
+
   private synchronized void openGates() {
+    releaseShares();
     gates.forEach(Gates::close);
     gates.clear();
     shown.forget(this);

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -48,9 +49,17 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
         ReadTables.of(statement, view, Authority.of(transaction.snapshot(), session));
     TableDescriptor subject = ReadTables.subject(statement, view);
     if (subject == null || !mayGoBeside(List.of(subject.id())) || !hasManyRows(subject)) {
-      transaction.keepOthersAway(tables, () -> {});
+      keepOthersAway(tables, () -> {});
       var _ = transaction.adopt();
     }
+  }
+
+  /// Takes the metadata locks that the statement needs; see {@link
+  /// EngineTransaction#keepOthersAway}.
+  void keepOthersAway(Collection<Integer> tables, Runnable meanwhile) {
+    boolean onlyWriters =
+        statement instanceof TableStatement.CreateIndex create && create.concurrently();
+    transaction.keepOthersAway(tables, onlyWriters, meanwhile);
   }
 
   /// Only a serializable transaction can come to see what is loaded beside it.
@@ -111,7 +120,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
       SessionContext session) {
     RowWork work = changed.work();
     if (work == null) {
-      transaction.keepOthersAway(subject(before, session), () -> {});
+      keepOthersAway(subject(before, session), () -> {});
     } else {
       if (pass != null) {
         pass.conclude(transaction, work);
@@ -147,13 +156,13 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
       while (pass.hasParts()) {
         pass.nextPart();
       }
-      transaction.keepOthersAway(work.tables(), pass::catchUp);
+      keepOthersAway(work.tables(), pass::catchUp);
       pass.conclude(transaction, work);
     }
   }
 
   private void within(RowWork work, SessionContext session) {
-    transaction.keepOthersAway(work.tables(), () -> {});
+    keepOthersAway(work.tables(), () -> {});
     if (!work.isPass()) {
       return;
     }

@@ -148,6 +148,7 @@ final class SealedEngine implements EngineSession {
             true,
             new PreparedStatement.OfQuery(bound.query(), List.of()),
             List.of(),
+            List.of(),
             List.of()));
   }
 

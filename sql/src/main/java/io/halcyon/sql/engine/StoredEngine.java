@@ -5,6 +5,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.ReadVersions;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -258,7 +259,13 @@ public final class StoredEngine implements SqlEngine {
       }
       transaction =
           new SchemaBoundTransaction(
-              transaction, database, leases, this::layoutsUnvalidated, claims, lease);
+              transaction,
+              database,
+              leases,
+              this::layoutsUnvalidated,
+              claims,
+              new ReadVersions(storage),
+              lease);
       EngineTransaction made =
           new EngineTransaction(
               this, (SchemaBoundTransaction) transaction, mode, temporary, patience);

@@ -198,7 +198,8 @@ final class StoredSession implements EngineSession {
     while (true) {
       PreparedStatement statement = bound(cached, now, above);
       // What only reads, and that once, has nothing to lose.
-      if ((implicit && statement.onlyReads()) || now.claim(statement.tables())) {
+      if ((implicit && statement.onlyReads())
+          || now.claim(statement.tables(), statement.written())) {
         return statement;
       }
     }
@@ -228,7 +229,7 @@ final class StoredSession implements EngineSession {
       now.statementBegins();
       resumes(above);
       while (now.view(above).find(table) instanceof TableDescriptor target
-          && !now.claim(now.snapshot().reachedFrom(target.id()))) {
+          && !now.claimToWrite(target)) {
         // The name may mean another one by now.
       }
       SessionContext context = served(above, now);

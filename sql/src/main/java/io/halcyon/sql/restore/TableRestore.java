@@ -121,7 +121,7 @@ public final class TableRestore {
     boolean dropped = names.isEmpty() && saved.snapshot().find(implied) == null;
     CatalogEdit edit = new CatalogEdit(now);
     edit.replace(objects, dropped ? List.of(implied) : List.of());
-    edit.write(transaction, level);
+    edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.BoundChange;
@@ -49,6 +50,7 @@ public final class ReadingGuard implements Catalog {
   private final List<Indirect> indirect = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
+  private final Set<Integer> written = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
   private final Map<Integer, Integer> calls = new HashMap<>();
 
@@ -211,6 +213,13 @@ public final class ReadingGuard implements Catalog {
     return List.copyOf(tables);
   }
 
+  /// Returns those of {@link #tables} whose rows it may change; of a locking query, all.
+  public List<Integer> written() {
+    boolean locks =
+        written.isEmpty() && Lists.any(uses(), use -> use.privilege() == Privilege.UPDATE);
+    return List.copyOf(locks ? tables : written);
+  }
+
   /// Returns whether one of {@link #relations} is a session's own.
   public boolean readsTemporary() {
     return relations().stream()
@@ -221,7 +230,8 @@ public final class ReadingGuard implements Catalog {
   public Function<RelationDescriptor, Target> targets(Function<RelationDescriptor, Target> made) {
     return relation -> {
       Target target = made.apply(relation);
-      tables.addAll(catalog.snapshot().reachedFrom((int) relation.id()));
+      written.addAll(catalog.snapshot().reachedFrom((int) relation.id()));
+      tables.addAll(written);
       return target;
     };
   }

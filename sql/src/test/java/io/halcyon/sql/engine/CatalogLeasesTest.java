@@ -9,6 +9,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.LeaseStore;
+import io.halcyon.sql.catalog.ReadVersions;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
@@ -93,6 +94,7 @@ class CatalogLeasesTest {
         leases,
         CatalogLeasesTest::layouts,
         claims,
+        new ReadVersions(storage),
         Objects.requireNonNull(leases.enter()));
   }
 
