@@ -7,11 +7,13 @@ import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.SavedTables;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that a restore brings, from the numbers that their keys are given until they appear.
@@ -21,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Used by one thread.
 final class Tables implements AutoCloseable {
   private static final Duration KEEP_EVERY = Duration.ofMinutes(2);
+
+  /// Routers of older releases refuse a compressed catalog, so only one near the limit of a message
+  /// is compressed.
+  private static final int PLAIN_BYTES_MAX = 15 << 20;
 
   private final BackupConnection connection;
   private final SavedTables saved;
@@ -32,11 +38,13 @@ final class Tables implements AutoCloseable {
   /// @param catalog the backup's, as records
   /// @param names of tables; none for all
   /// @throws HalcyonException if the cluster cannot take them
-  Tables(BackupConnection connection, byte[] catalog, List<String> names) {
+  Tables(BackupConnection connection, byte[] catalog, List<String> names) throws IOException {
+    boolean large = catalog.length > PLAIN_BYTES_MAX;
     this.connection = connection;
     this.saved =
         SavedTables.newBuilder()
-            .setCatalog(ByteString.copyFrom(catalog))
+            .setCatalog(large ? gzip(catalog) : ByteString.copyFrom(catalog))
+            .setGzip(large)
             .addAllNames(names)
             .build();
     this.numbers =
@@ -44,6 +52,14 @@ final class Tables implements AutoCloseable {
             .beginTables(BeginTablesRequest.newBuilder().setTables(saved).build())
             .getNumbersMap();
     this.keeper = Thread.ofVirtual().name("halcyon-restore-keep").start(this::keep);
+  }
+
+  private static ByteString gzip(byte[] bytes) throws IOException {
+    ByteString.Output compressed = ByteString.newOutput();
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+      out.write(bytes);
+    }
+    return compressed.toByteString();
   }
 
   /// Returns what the numbers of SQL's keys are replaced by.

@@ -325,6 +325,32 @@ class BackupIT {
   }
 
   @Test
+  void aCatalogLargerThanAMessageIsRestoredWithItsGrants() throws Exception {
+    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
+        EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+      for (int i = 0; i < 18; i++) {
+        sql(
+            source,
+            "CREATE TABLE t%d (); COMMENT ON TABLE t%d IS '%s'"
+                .formatted(i, i, "x".repeat(950_000)));
+      }
+      sql(source, "CREATE USER alice; ALTER TABLE t0 OWNER TO alice; GRANT SELECT ON t1 TO alice");
+      Path backup = directory.resolve("large");
+      assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
+
+      assertThat(restore(target, backup).err()).isEmpty();
+
+      assertThat(sql(target, "SELECT length(obj_description('t17'::regclass, 'pg_class'))"))
+          .isEqualTo("950000");
+      assertThat(
+              sql(
+                  target,
+                  "SELECT i FROM generate_series(0, 17) i WHERE has_table_privilege('alice', 't' || i, 'select')"))
+          .isEqualTo("01");
+    }
+  }
+
+  @Test
   void aTrialReadsEveryStoredRowOfEveryDatabase() throws Exception {
     Path backup = directory.resolve("trial");
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start()) {

@@ -17,9 +17,12 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.value.ValueLimit;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
 
 /// Begins and ends the restore of tables, whose keys {@link Loader} writes in between.
 ///
@@ -59,7 +62,7 @@ public final class TableRestores {
 
   private static TableRestore restore(SavedTables tables) {
     List<SavedCatalog.Row> rows = new ArrayList<>();
-    RecordReader record = new RecordReader(tables.getCatalog().toByteArray());
+    RecordReader record = new RecordReader(catalog(tables));
     while (record.next()) {
       byte[] key = record.key();
       if (!SavedCatalog.contains(key)) {
@@ -70,6 +73,24 @@ public final class TableRestores {
       }
     }
     return new TableRestore(SavedCatalog.read(rows), tables.getNamesList());
+  }
+
+  private static byte[] catalog(SavedTables tables) {
+    if (!tables.getGzip()) {
+      return tables.getCatalog().toByteArray();
+    }
+    try (GZIPInputStream in = new GZIPInputStream(tables.getCatalog().newInput())) {
+      byte[] records = in.readNBytes((int) ValueLimit.BYTES_MAX);
+      if (in.read() >= 0) {
+        throw new HalcyonException(
+            new Failure.Invalid(
+                "the backup's catalog exceeds %d bytes: increase the heap of all routers"
+                    .formatted(records.length)));
+      }
+      return records;
+    } catch (IOException e) {
+      throw invalid("the backup's catalog is not valid gzip: " + e.getMessage(), e);
+    }
   }
 
   private static <R> R answer(Supplier<R> work) {

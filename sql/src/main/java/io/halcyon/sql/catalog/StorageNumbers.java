@@ -11,6 +11,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -35,6 +36,7 @@ public final class StorageNumbers {
   /// Who drops keys does not know when it will commit.
   private static final long UNDATED = Long.MAX_VALUE;
 
+  private static final int PAGE = 500;
   private static final byte DRAFT = 1;
   private static final byte DROPPED = 2;
 
@@ -95,6 +97,31 @@ public final class StorageNumbers {
     }
     transaction.put(key, value(DRAFT, transaction.readTimestamp()));
     return true;
+  }
+
+  /// As {@link #keep}, with few requests, in a serializable transaction.
+  public static boolean keepAll(StorageTransaction transaction, Collection<Integer> drafts) {
+    List<byte[]> keys = drafts.stream().map(draft -> key(draft, 0)).toList();
+    for (int from = 0; from < keys.size(); from += PAGE) {
+      for (byte[] state : transaction.get(keys.subList(from, Math.min(keys.size(), from + PAGE)))) {
+        if (state == null || state[0] != DRAFT) {
+          return false;
+        }
+      }
+    }
+    keys.forEach(key -> transaction.put(key, value(DRAFT, transaction.readTimestamp())));
+    return true;
+  }
+
+  /// As {@link #publish}, of drafts that are older than a serializable transaction.
+  ///
+  /// @return false if one is no draft any more
+  public static boolean publishAll(StorageTransaction transaction, Collection<Integer> drafts) {
+    boolean kept = keepAll(transaction, drafts);
+    if (kept) {
+      drafts.forEach(draft -> transaction.delete(key(draft, 0)));
+    }
+    return kept;
   }
 
   /// Returns how all keys begin that are stored under a number.

@@ -32,6 +32,9 @@ import java.util.function.Supplier;
 /// A transaction goes by a copy of the catalog of one version, and commits only if the tables that
 /// it has used have not changed under it: see {@link SchemaBoundTransaction}.
 public final class StoredEngine implements SqlEngine {
+  /// Time allowed for writing the catalog of a large backup.
+  private static final Duration RESTORE_EXPECTED = Duration.ofMinutes(1);
+
   private final Storage storage;
   private final EngineConfig config;
   private final PhysicalClock clock;
@@ -114,7 +117,7 @@ public final class StoredEngine implements SqlEngine {
   /// @return what came of it
   public <R> R changeCatalog(Function<StorageTransaction, R> change) {
     try (SchemaChange making = schemaChange(() -> false)) {
-      making.keepLeasesAway(Duration.ZERO);
+      making.keepLeasesAway(RESTORE_EXPECTED);
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
         R result = change.apply(transaction);

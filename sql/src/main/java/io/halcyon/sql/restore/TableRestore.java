@@ -72,10 +72,8 @@ public final class TableRestore {
   /// @throws SqlError if that was not done for too long
   public static void keep(Storage storage, List<Integer> numbers) {
     storage.change(transaction -> {
-      for (int number : numbers) {
-        if (!StorageNumbers.keep(transaction, number)) {
-          throw givenUp();
-        }
+      if (!StorageNumbers.keepAll(transaction, numbers)) {
+        throw givenUp();
       }
     });
   }
@@ -106,11 +104,8 @@ public final class TableRestore {
           "the cluster's types or sequences have changed since the restore began: run it "
               + "again");
     }
-    for (int number : numbers.values()) {
-      if (!StorageNumbers.keep(transaction, number)) {
-        throw givenUp();
-      }
-      StorageNumbers.publish(transaction, number);
+    if (!StorageNumbers.publishAll(transaction, numbers.values())) {
+      throw givenUp();
     }
     Renumbering renumbering = new Renumbering(ids(transaction, wanted), numbers);
     if (names.isEmpty()) {
