@@ -42,6 +42,7 @@ public final class Dispatcher {
   // More redirects in a row than this mean that nodes disagree: pause between them.
   private static final int REDIRECTS_AT_ONCE = 3;
   private static final int PAUSES_BEFORE_REFRESH = 8;
+  private static final int PAUSES_AVOIDING_SILENT = 12;
   // A large write is late after this part of a try's time.
   private static final int LATE = 4;
 
@@ -243,14 +244,19 @@ public final class Dispatcher {
 
   private long choose(Operation operation, ShardRoute route) {
     if (operation.anyReplica && operation.attempts == 0) {
-      return route.replica(backoff.spread());
+      return route.replicaAvoiding(backoff.spread(), view.current()::isDown);
     }
     long leader = route.leader();
     if (leader != 0) {
       return leader;
     }
     events.leaderMissed();
-    return route.replica(operation.attempts == 0 ? backoff.spread() : operation.attempts);
+    int turn = operation.attempts == 0 ? backoff.spread() : operation.attempts;
+    // A silent node costs a whole timeout, but the signs may be stale, so it is not avoided for
+    // ever.
+    return operation.pauses >= PAUSES_AVOIDING_SILENT
+        ? route.replica(turn)
+        : route.replicaAvoiding(turn, node -> route.silent(node) || view.current().isDown(node));
   }
 
   private int attemptMillis(Operation operation, long remainingNanos) {
@@ -402,7 +408,7 @@ public final class Dispatcher {
     operation.timeouts++;
     ShardRoute route = operation.route;
     if (route != null) {
-      route.suspect(operation.asked);
+      route.timedOut(operation.asked);
     }
     again(operation, RetryCause.TIMEOUT, failure);
   }

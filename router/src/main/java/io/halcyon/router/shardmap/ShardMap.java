@@ -13,6 +13,8 @@ import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One version of the cluster's state, prepared for routing: token → shard → replicas → addresses.
@@ -29,6 +31,7 @@ public final class ShardMap {
   private final @Nullable Ring ring;
   private final Map<Long, String> addresses;
   private final List<Integer> ringShards;
+  private final Set<Long> down;
   private final @Nullable ShardRoute[] routes;
   private final long[] ownedEpochs;
 
@@ -36,6 +39,11 @@ public final class ShardMap {
     this.state = state;
     this.ring = ring;
     this.addresses = addresses;
+    this.down =
+        state.getNodesList().stream()
+            .filter(node -> node.getLiveness() == NodeRecord.Liveness.DOWN)
+            .map(NodeRecord::getId)
+            .collect(Collectors.toUnmodifiableSet());
     this.ringShards =
         ring == null ? List.of() : ring.shards().stream().map(shard -> shard.value()).toList();
     int greatest = state.getShardsList().stream().mapToInt(ShardRecord::getId).max().orElse(-1);
@@ -175,6 +183,11 @@ public final class ShardMap {
   public @Nullable String address(long node) {
     String address = addresses.get(node);
     return address == null || address.isEmpty() ? null : address;
+  }
+
+  /// Returns whether the cluster has declared a node down.
+  public boolean isDown(long node) {
+    return down.contains(node);
   }
 
   /// Returns the gRPC addresses of the nodes that are active.

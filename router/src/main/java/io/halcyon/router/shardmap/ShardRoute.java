@@ -1,6 +1,7 @@
 package io.halcyon.router.shardmap;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /// Where one shard is served: its replicas, and the leader cache.
 ///
@@ -10,6 +11,7 @@ public final class ShardRoute {
   private final int shard;
   private final long[] replicas;
   private volatile long leader;
+  private volatile long timedOut;
 
   ShardRoute(int shard, long[] replicas, long leader) {
     this.shard = shard;
@@ -48,6 +50,9 @@ public final class ShardRoute {
     if (leader != node) {
       leader = node;
     }
+    if (timedOut == node) {
+      timedOut = 0;
+    }
   }
 
   /// Notes that `node` does not lead.
@@ -66,6 +71,28 @@ public final class ShardRoute {
     if (leader == node) {
       leader = 0;
     }
+  }
+
+  /// Notes that `node` left a try unanswered.
+  public void timedOut(long node) {
+    timedOut = node;
+    suspect(node);
+  }
+
+  /// Returns whether `node` was the last to time out, and has not answered as the leader since.
+  public boolean silent(long node) {
+    return timedOut == node;
+  }
+
+  /// Returns the first replica from `turn` on that is not avoided, or any if all are.
+  public long replicaAvoiding(int turn, LongPredicate avoided) {
+    for (int i = 0; i < replicas.length; i++) {
+      long node = replica(turn + i);
+      if (!avoided.test(node)) {
+        return node;
+      }
+    }
+    return replica(turn);
   }
 
   boolean sameReplicas(long[] others) {

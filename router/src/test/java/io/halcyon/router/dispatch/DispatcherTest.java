@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpKind;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.fake.FakeLinks.Fault;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
 import io.halcyon.rpc.room.Share;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +143,37 @@ class DispatcherTest {
     harness.links.fault(silent, Fault.SILENT);
 
     assertThat(Harness.value(harness.get("a").body())).isEqualTo("1");
+  }
+
+  @Test
+  void aSilentLeaderCostsOneTimeoutWhicheverReplicaItIs() {
+    harness.put("a", "1").body();
+    for (int round = 1; round <= 3; round++) {
+      long silent = moveLeader("a");
+      harness.links.fault(silent, Fault.SILENT);
+      harness.get("a").body();
+      harness.links.fault(silent, Fault.NONE);
+
+      assertThat(harness.links.unanswered()).isEqualTo(round);
+    }
+  }
+
+  @Test
+  void aNodeThatIsDeclaredDownIsNotGuessedToLead() {
+    var state = harness.cluster.state().toBuilder().setVersion(1_000);
+    long down = state.getNodesBuilder(0).setLiveness(NodeRecord.Liveness.DOWN).getId();
+    harness.view.accept(state.build());
+    harness.links.fault(down, Fault.SILENT);
+    int shard = harness.cluster.shardOf(Harness.key("a"));
+    harness.cluster.lead(shard, down % 3 + 1);
+    var route = Objects.requireNonNull(harness.view.current().route(shard));
+
+    for (int i = 0; i < 30; i++) {
+      route.suspect(route.leader());
+      harness.put("a", "1").body();
+    }
+
+    assertThat(harness.links.unanswered()).isZero();
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Links to the nodes of a {@link FakeCluster} without a network, with faults.
@@ -33,12 +34,18 @@ public final class FakeLinks implements NodeLinks {
   }
 
   private final FakeCluster cluster;
+  private final AtomicInteger unanswered = new AtomicInteger();
   private final ScheduledExecutorService loop;
   private final Map<Long, Fault> faults = new ConcurrentHashMap<>();
 
   public FakeLinks(FakeCluster cluster, ScheduledExecutorService loop) {
     this.cluster = cluster;
     this.loop = loop;
+  }
+
+  /// Returns how many tries a silent node has left unanswered.
+  public int unanswered() {
+    return unanswered.get();
   }
 
   public void fault(long node, Fault fault) {
@@ -84,6 +91,7 @@ public final class FakeLinks implements NodeLinks {
   }
 
   private void late(OpRequest request, FrameConnection.ReplyHandler handler) {
+    unanswered.incrementAndGet();
     LoopTimer.after(
         loop,
         TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis()),
