@@ -149,6 +149,22 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   public void start() {
     inbound.register(transport);
     transport.watch(watcher);
+    checkLeaders();
+  }
+
+  private void checkLeaders() {
+    if (closed.get()) {
+      return;
+    }
+    long timeout =
+        RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.NANOSECONDS);
+    // Not by the executor, which may be shutting down.
+    CompletableFuture.delayedExecutor(
+            timeout / SilentLeaders.CHECKS_PER_TIMEOUT,
+            TimeUnit.NANOSECONDS,
+            Thread::startVirtualThread)
+        .execute(this::checkLeaders);
+    inbound.silentLeaders().check().forEach(succession::silent);
   }
 
   @Override

@@ -45,6 +45,7 @@ final class RaftInbound {
   private final Executor blocking;
   private final RaftRpcCounters counters;
   private final PhysicalClock clock;
+  private final SilentLeaders silentLeaders = new SilentLeaders();
   private final Map<ByteString, Lane> lanes = new ConcurrentHashMap<>();
   private final Map<RaftCall, PeerService> services = new EnumMap<>(RaftCall.class);
 
@@ -95,6 +96,10 @@ final class RaftInbound {
     return replica != null && replica.isWriting();
   }
 
+  SilentLeaders silentLeaders() {
+    return silentLeaders;
+  }
+
   private void append(Incarnation from, byte[] body, Answer answer) {
     AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), body, answer);
     if (request == null || !isFrom(from, request.getServerRequest(), answer)) {
@@ -105,6 +110,7 @@ final class RaftInbound {
     if (request.getEntriesCount() > 0) {
       counters.arrivals.note(group, now);
     }
+    silentLeaders.heard(from.node());
     counters.commits.note(group, committed(request), now);
     Lane lane = lane(request.getServerRequest());
     Confirmations known = lane.replica();

@@ -18,13 +18,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a leader whose process has ended replaced as soon as Raft allows.
+/// Has a leader that has ended or is silent replaced as soon as Raft allows.
 ///
 /// A follower of Ratis sleeps for an election timeout and then looks whether it has heard nothing
 /// for that long, so it stands for election up to *two* timeouts after its leader's end. A process
 /// that ends closes its connections, which tells when. One least timeout later, when the voters
 /// have stopped being loyal to it, its followers ask for pre-votes (Ongaro, "Consensus: Bridging
-/// Theory and Practice", 2014, section 9.6), one after the other, and who would win stands.
+/// Theory and Practice", 2014, section 9.6), one after the other, and who would win stands. They do
+/// the same for a frozen or cut-off leader, which {@link SilentLeaders} detects.
 ///
 /// Only speed depends on it: if the leader lives, the pre-vote fails and changes nothing.
 ///
@@ -45,12 +46,21 @@ final class Succession {
 
   /// The connection to a node is lost. May block.
   void lost(NodeId node) {
+    replace(node, true);
+  }
+
+  /// A node has sent no append for more than the least timeout. May block.
+  void silent(NodeId node) {
+    replace(node, false);
+  }
+
+  private void replace(NodeId node, boolean awaitTimeout) {
     RaftPeerId gone = PeerNames.id(node);
     for (RaftGroupId group : server.getGroupIds()) {
       try {
         RaftServer.Division replica = server.getDivision(group);
         if (follows(replica, gone)) {
-          awaitTurn(replica, gone);
+          awaitTurn(replica, gone, awaitTimeout);
         }
       } catch (IOException e) {
         log.atDebug().addKeyValue("group", group).setCause(e).log("closed meanwhile");
@@ -65,7 +75,7 @@ final class Succession {
         && leader.equals(info.getLeaderId());
   }
 
-  private void awaitTurn(RaftServer.Division replica, RaftPeerId gone) {
+  private void awaitTurn(RaftServer.Division replica, RaftPeerId gone, boolean awaitTimeout) {
     List<RaftPeerId> heirs =
         replica.getRaftConf().getCurrentPeers().stream()
             .map(RaftPeer::getId)
@@ -77,7 +87,9 @@ final class Succession {
       long least = replica.properties().minRpcTimeoutMs();
       long turn = least / TURN_PARTS;
       CompletableFuture.delayedExecutor(
-              least + turn / 2 + place * turn, TimeUnit.MILLISECONDS, rpc.blocking())
+              (awaitTimeout ? least : 0) + turn / 2 + place * turn,
+              TimeUnit.MILLISECONDS,
+              rpc.blocking())
           .execute(() -> canvass(replica, gone, heirs));
     }
   }

@@ -1,0 +1,38 @@
+package io.halcyon.raftstorage.ratis.rpc;
+
+import io.halcyon.core.id.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Detects nodes whose appends have stopped although their connections stay open.
+///
+/// It counts checks instead of measuring time, so a pause of this process is not mistaken for a
+/// peer's silence. Thread-safe.
+final class SilentLeaders {
+  /// Checks per minimum election timeout.
+  static final int CHECKS_PER_TIMEOUT = 8;
+
+  /// A little more than that timeout, after which voters grant pre-votes.
+  private static final int SILENT_CHECKS = CHECKS_PER_TIMEOUT + 2;
+
+  private final Map<NodeId, AtomicLong> checksSinceAppend = new ConcurrentHashMap<>();
+
+  /// An append or a heartbeat has arrived.
+  void heard(NodeId leader) {
+    checksSinceAppend.computeIfAbsent(leader, _ -> new AtomicLong()).set(0);
+  }
+
+  /// Returns the nodes that have just become silent; each silence is reported once.
+  List<NodeId> check() {
+    List<NodeId> silent = new ArrayList<>();
+    checksSinceAppend.forEach((node, checks) -> {
+      if (checks.incrementAndGet() == SILENT_CHECKS) {
+        silent.add(node);
+      }
+    });
+    return silent;
+  }
+}
