@@ -53,7 +53,7 @@ final class Faults {
     List<Machine> machines = new ArrayList<>(world.machines());
     Machine newcomer = machines.removeLast();
     machines.forEach(Machine::start);
-    after(scheduler.between(300, 2_000), newcomer::start);
+    after(scheduler.between(300, 2_000), () -> join(newcomer));
     world.network().weather(0.01, 0.02);
     after(scheduler.between(200, 600), this::strike);
   }
@@ -66,6 +66,21 @@ final class Faults {
     for (Machine machine : world.machines()) {
       machine.clock().setOffset(world.skew());
       machine.start();
+    }
+  }
+
+  /// Starts the new machine. In some runs a leader cannot hear its introduction, and then crashes.
+  private void join(Machine newcomer) {
+    newcomer.start();
+    if (world.floorMode() == FloorMode.UPGRADE && scheduler.chance(0.5)) {
+      for (NodeId voter : world.voters(World.FIRST)) {
+        if (world.believesToLead(voter, World.FIRST)) {
+          cut(List.of(newcomer.id()), List.of(voter));
+          after(
+              scheduler.between(30, 200),
+              () -> crash(world.machine(voter), scheduler.between(1, 900)));
+        }
+      }
     }
   }
 

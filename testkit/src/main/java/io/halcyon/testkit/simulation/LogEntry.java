@@ -1,6 +1,7 @@
 package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.lock.LockHandover;
 import io.halcyon.txn.movement.Tenure;
 import io.halcyon.txn.record.Change;
@@ -50,6 +51,9 @@ record LogEntry(long term, Payload payload) {
 
     /// Sets all that belongs to moving keys, as it is in another shard.
     record Taken(TxnState.Part part) implements Effect {}
+
+    /// Replaces the grantors, if their epoch is the one before.
+    record SetGrantors(Grantors grantors) implements Effect {}
 
     /// Registers an incarnation as joining.
     record Register(Incarnation member) implements Effect {}

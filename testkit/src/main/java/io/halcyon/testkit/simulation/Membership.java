@@ -5,13 +5,16 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.testkit.simulation.SystemReplica.Status;
 import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.JoinHandshake;
 import io.halcyon.txn.liveness.JoinHandshake.Effect;
 import io.halcyon.txn.liveness.JoinHandshake.Input;
 import io.halcyon.txn.member.MemberTable;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The shell around a node's side of rule C3: joining, the member table, the lease.
@@ -22,6 +25,9 @@ final class Membership {
   private final Map<Incarnation, Long> repliedHlc = new HashMap<>();
   private @Nullable Incarnation incarnation;
   private long incarnationAttempt;
+  private final Set<Incarnation> lastRound = new HashSet<>();
+  private long round;
+  private long repliedMax;
   private @Nullable Floor floor;
   private @Nullable MemberTable table;
 
@@ -80,10 +86,12 @@ final class Membership {
         case Effect.MergeHlc merge -> {
           node.hlc().merge(merge.hlc());
           heard(merge.member(), merge.hlc());
+          lastRound.add(merge.member());
+          repliedMax = Math.max(repliedMax, merge.hlc());
         }
         case Effect.Activate activate -> activate(activate.self());
         case Effect.Serve serve -> world.trace(node.id(), "serves as " + serve.self());
-        case Effect.StopServing _ -> node.lease().lost();
+        case Effect.StopServing _ -> node.liveness().lost();
       }
     }
   }
@@ -97,17 +105,20 @@ final class Membership {
     toSystem((leader, replica) ->
         replica.register(
             newcomer,
-            members ->
-                leader.send(
-                    node.machine(),
-                    own -> {
-                      if (own == node) {
-                        input(
-                            members
-                                .<Input>map(set -> new Input.Registered(attempt, newcomer, set))
-                                .orElse(new Input.Refused(attempt)));
-                      }
-                    })));
+            members -> {
+              Grantors grantors = replica.grantors();
+              leader.send(
+                  node.machine(),
+                  own -> {
+                    if (own == node) {
+                      members.ifPresent(_ -> node.lease().start(grantors));
+                      input(
+                          members
+                              .<Input>map(set -> new Input.Registered(attempt, newcomer, set))
+                              .orElse(new Input.Refused(attempt)));
+                    }
+                  });
+            }));
   }
 
   private void begin(Effect.Begin begin) {
@@ -116,6 +127,8 @@ final class Membership {
     floor = fresh;
     table = members;
     repliedHlc.clear();
+    lastRound.clear();
+    repliedMax = 0;
     for (Incarnation member : World.sorted(begin.members())) {
       run(members, new MemberTable.Input.Registered(member));
     }
@@ -125,6 +138,10 @@ final class Membership {
   }
 
   private void introduce(Effect.Introduce introduce) {
+    if (introduce.round() != round) {
+      round = introduce.round();
+      lastRound.clear();
+    }
     Long before = repliedHlc.get(introduce.member());
     if (before != null && world.weak(Weakening.NO_SECOND_ROUND)) {
       node.later(() ->
@@ -180,6 +197,9 @@ final class Membership {
   }
 
   private void activate(Incarnation self) {
+    if (!world.oracle().gone(self)) {
+      world.floorOracle().introduced(self, lastRound, repliedMax);
+    }
     toSystem((leader, replica) ->
         replica.activate(
             self,
@@ -197,18 +217,21 @@ final class Membership {
       return;
     }
     boolean counts = active();
-    long token = counts ? node.lease().requestSent(now()) : 0;
-    toSystem((leader, replica) ->
-        replica.renew(
-            self,
-            granted ->
-                leader.send(
-                    node.machine(),
-                    own -> {
-                      if (own == node) {
-                        answered(self, token, granted);
-                      }
-                    })));
+    long token = counts ? node.liveness().requestSent(now()) : 0;
+    long epoch = node.lease().acknowledgedEpoch();
+    toSystem((leader, replica) -> {
+      replica.acknowledged(self.node(), epoch);
+      replica.renew(
+          self,
+          granted ->
+              leader.send(
+                  node.machine(),
+                  own -> {
+                    if (own == node) {
+                      answered(self, token, granted);
+                    }
+                  }));
+    });
   }
 
   private void answered(Incarnation self, long token, boolean granted) {
@@ -216,8 +239,8 @@ final class Membership {
       input(new Input.Down(self));
     } else if (token != 0) {
       boolean late = world.weak(Weakening.LEASE_FROM_REPLY);
-      long counted = late && self.equals(self()) ? node.lease().requestSent(now()) : token;
-      node.lease().granted(counted, world.settings().leaseNanos());
+      long counted = late && self.equals(self()) ? node.liveness().requestSent(now()) : token;
+      node.liveness().granted(counted, world.settings().leaseNanos());
     }
   }
 
@@ -226,13 +249,25 @@ final class Membership {
     SystemReplica replica = node.system();
     if (replica != null) {
       List<SystemReplica.Member> state = replica.state();
+      Grantors grantors = replica.grantors();
       for (Machine other : world.machines()) {
         node.send(other, receiver -> receiver.membership().learn(state));
+        if (grantors.enabled()) {
+          // The feed of the cluster state carries no clock.
+          world.network().send(node.id(), other, receiver -> receiver.lease().adopt(grantors));
+        }
       }
     }
   }
 
   private void learn(List<SystemReplica.Member> state) {
+    if (world.floorMode() == FloorMode.UPGRADE
+        && world.stormy()
+        && active()
+        && state.stream().anyMatch(member -> member.status() == Status.JOINING)
+        && world.scheduler().chance(0.9)) {
+      return; // lost, so that joining depends on the introductions
+    }
     for (SystemReplica.Member member : state) {
       Incarnation named = member.incarnation();
       boolean down = member.status() == Status.DOWN;
@@ -246,6 +281,10 @@ final class Membership {
       MemberTable.Input news = news(named, member.status());
       if (members != null && news != null) {
         run(members, news);
+      }
+      Floor own = floor;
+      if (own != null && !down && !named.node().equals(node.id())) {
+        world.floorOracle().learned(own, named);
       }
     }
   }
@@ -287,6 +326,9 @@ final class Membership {
   }
 
   private void input(Input input) {
+    if (input instanceof Input.Down(Incarnation down)) {
+      lastRound.remove(down);
+    }
     run(handshake.step(input));
   }
 

@@ -8,9 +8,11 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.LeaseHolder;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,8 @@ final class NodeProcess {
   private final Machine machine;
   private final Strand process = new Strand();
   private final HlcClock hlc;
-  private final LeaseHolder lease = new LeaseHolder();
+  private final LeaseHolder liveness = new LeaseHolder();
+  private final SimulatedLeases lease;
   private final Membership membership;
   private final Map<ShardId, DataReplica> replicas = new TreeMap<>();
   private final Map<ShardId, TxnReplica> txnReplicas = new TreeMap<>();
@@ -42,6 +45,7 @@ final class NodeProcess {
             Duration.ofMillis(settings.clockOffsetMillis()),
             Duration.ofMillis(settings.boundLeadMillis()));
     this.hlc = new HlcClock(machine.clock(), config, new DiskBound());
+    this.lease = new SimulatedLeases(world, this);
     this.membership = new Membership(world, this);
   }
 
@@ -56,6 +60,9 @@ final class NodeProcess {
       }
     }
     membership.start();
+    if (world.weak(Weakening.START_BEFORE_REGISTRATION)) {
+      lease.start(world.firstGrantors());
+    }
   }
 
   private void startData(RaftMember raft) {
@@ -73,7 +80,16 @@ final class NodeProcess {
 
   /// Returns whether operations may begin here now.
   boolean serving() {
-    return membership.active() && lease.valid(machine.clock().monotonicNanos());
+    Grantors grantors = lease.grantors();
+    if (world.weak(Weakening.SERVE_WITHOUT_TIMESTAMP_LEASE)) {
+      return member();
+    }
+    return (!grantors.needsMemberFloor() || member()) && (!grantors.enabled() || lease.valid());
+  }
+
+  /// Returns whether the node is active and holds its liveness lease.
+  boolean member() {
+    return membership.active() && liveness.valid(machine.clock().monotonicNanos());
   }
 
   /// Rule C2 and C3 at an answer: waits for the floor, then checks the lease, then answers.
@@ -90,37 +106,92 @@ final class NodeProcess {
     if (hlc.peek() < shown) {
       hlc.merge(shown);
     }
-    boolean passed = floor != null && floor.passed(shown, hlc.peek());
-    if (passed || world.weak(Weakening.FORGET_FLOOR)) {
-      later(() -> checkLease(shown, session, answer));
+    Grantors grantors = lease.grantors();
+    boolean byMembers =
+        !grantors.needsMemberFloor()
+            || (floor != null && floor.passed(shown, hlc.peek()))
+            || world.weak(Weakening.FORGET_FLOOR)
+            || (grantors.enabled() && world.weak(Weakening.UPGRADE_DROPS_MEMBER_FLOOR));
+    boolean byQuorum =
+        !grantors.enabled()
+            || lease.floor().passed(shown, hlc.peek())
+            || world.weak(Weakening.QUORUM_FLOOR_NOT_AWAITED);
+    if (byMembers && byQuorum) {
+      Set<Incarnation> members =
+          floor != null && grantors.needsMemberFloor() ? floor.members() : Set.of();
+      later(() -> checkLease(shown, session, members, answer));
     } else if (world.scheduler().now() - sinceNanos < HELD_BACK_MAX_NANOS) {
       ping(shown);
+      if (world.floorMode() != FloorMode.MEMBERS && world.scheduler().chance(0.2)) {
+        lagging(shown).forEach(this::askThroughRelay);
+      }
       soon(() -> awaitFloor(shown, session, sinceNanos, answer));
     }
   }
 
-  private void checkLease(long shown, long session, Runnable answer) {
-    if (lease.holds(session, machine.clock().monotonicNanos())
+  private void checkLease(long shown, long session, Set<Incarnation> members, Runnable answer) {
+    if (session == SimulatedLeases.NO_SESSION
+        || liveness.holds(session, machine.clock().monotonicNanos())
         || world.weak(Weakening.LEASE_NOT_RECHECKED)) {
       world.oracle().shown(this, shown);
+      world.floorOracle().shown(members, shown);
       answer.run();
     }
   }
 
   /// Tells those that have not been heard of at `timestamp` the own clock, and asks for theirs.
   void ping(long timestamp) {
-    Floor floor = membership.floor();
-    if (floor != null) {
-      for (Incarnation member : World.sorted(floor.lagging(timestamp))) {
-        send(world.machine(member.node()), other -> other.send(machine, _ -> {}));
-      }
+    for (NodeId member : lagging(timestamp)) {
+      send(world.machine(member), other -> other.send(machine, _ -> {}));
     }
+  }
+
+  private Set<NodeId> lagging(long timestamp) {
+    Set<NodeId> lagging = lease.floor().lagging(timestamp, hlc.peek());
+    Floor floor = membership.floor();
+    if (floor != null && lease.grantors().needsMemberFloor()) {
+      floor.lagging(timestamp).forEach(member -> lagging.add(member.node()));
+    }
+    return lagging;
+  }
+
+  /// Asks for a node's clock through a third node, as `node.floor.ClockRelay` does.
+  private void askThroughRelay(NodeId member) {
+    Machine via =
+        world.machine(new NodeId(1 + world.scheduler().random().nextInt(world.machines().size())));
+    send(
+        via,
+        relay -> {
+          if (world.weak(Weakening.RELAY_OF_OWN_CLOCK)) {
+            relay.passOn(machine, member, relay.hlc.tick());
+            return;
+          }
+          relay.send(
+              world.machine(member),
+              asked -> {
+                long reading = asked.hlc.tick();
+                asked.send(via, back -> back.passOn(machine, member, reading));
+              });
+        });
+  }
+
+  private void passOn(Machine to, NodeId member, long reading) {
+    send(
+        to,
+        asker -> {
+          asker.lease.floor().heard(member, reading);
+          Floor floor = asker.membership.floor();
+          if (floor != null) {
+            floor.heardOf(member, reading);
+          }
+        });
   }
 
   /// Sends a message that carries the own clock; the receiver merges it before anything else and
   /// drops the message if it is too far ahead.
   void send(Machine to, Consumer<NodeProcess> message) {
     long sent = hlc.tick();
+    SimulatedLeases.Report report = lease.report();
     Incarnation self = membership.self();
     world
         .network()
@@ -130,6 +201,7 @@ final class NodeProcess {
             receiver -> {
               if (receiver.hlc.merge(sent)) {
                 receiver.membership.heard(self, sent);
+                receiver.lease.heard(id(), sent, report);
                 message.accept(receiver);
               }
             });
@@ -174,7 +246,11 @@ final class NodeProcess {
     return hlc;
   }
 
-  LeaseHolder lease() {
+  LeaseHolder liveness() {
+    return liveness;
+  }
+
+  SimulatedLeases lease() {
     return lease;
   }
 

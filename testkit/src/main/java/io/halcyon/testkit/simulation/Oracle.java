@@ -89,6 +89,11 @@ final class Oracle {
     }
   }
 
+  /// Returns whether an incarnation has been declared down or superseded.
+  boolean gone(Incarnation member) {
+    return member.number() <= gone.getOrDefault(member.node(), 0L);
+  }
+
   /// A leader finds a read covered.
   void covered(NodeProcess node, RaftMember raft, long term, long readAt) {
     check(raft.appliedBound(term) >= readAt, "read above its own term's B", node.id(), readAt);
@@ -96,7 +101,11 @@ final class Oracle {
 
   /// An answer that depends on a version at `timestamp` is let go.
   void shown(NodeProcess by, long timestamp) {
-    check(by.serving(), "answers without a lease", by.id(), timestamp);
+    check(
+        !by.lease().grantors().needsMemberFloor() || by.member(),
+        "answers without a lease",
+        by.id(),
+        timestamp);
     shownMax = Math.max(shownMax, timestamp);
     for (Machine machine : world.machines()) {
       NodeProcess node = machine.running();
@@ -135,12 +144,11 @@ final class Oracle {
       check(before == null || clock >= before, "clock went back", machine.id(), clock);
       if (node.serving()) {
         check(clock >= shownMax, "serves below what was shown", machine.id(), clock);
+        world.floorOracle().serving(node);
+      }
+      if (node.member()) {
         Incarnation self = node.membership().self();
-        check(
-            self != null && self.number() > gone.getOrDefault(self.node(), 0L),
-            "serves although declared down",
-            self,
-            clock);
+        check(self != null && !gone(self), "serves although declared down", self, clock);
         serving[count++] = node;
       }
     }

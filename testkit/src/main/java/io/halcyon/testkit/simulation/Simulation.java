@@ -30,7 +30,18 @@ public final class Simulation {
   /// Runs one seed.
   public static Result run(long seed, Set<Weakening> weakenings, boolean tracing) {
     Trace trace = new Trace(tracing);
-    World world = new World(seed, Settings.DEFAULT, weakenings, trace);
+    return run(seed, new World(seed, Settings.DEFAULT, weakenings, trace), trace);
+  }
+
+  /// Runs one seed with all rules in force, under a given floor.
+  static Result run(long seed, FloorMode mode) {
+    Trace trace = new Trace(false);
+    World world = new World(seed, Settings.DEFAULT, Set.of(), trace);
+    world.floorMode(mode);
+    return run(seed, world, trace);
+  }
+
+  private static Result run(long seed, World world, Trace trace) {
     Optional<String> violation = Optional.empty();
     try {
       play(world);

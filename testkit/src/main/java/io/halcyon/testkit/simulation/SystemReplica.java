@@ -4,6 +4,8 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.testkit.simulation.LogEntry.Effect;
 import io.halcyon.testkit.simulation.LogEntry.Payload;
+import io.halcyon.txn.floor.GrantorChange;
+import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.LeaseAuthority;
 import io.halcyon.txn.liveness.Vitality;
 import java.util.HashSet;
@@ -31,6 +33,8 @@ final class SystemReplica implements RaftMember.Listener {
   private final RaftMember raft;
   private final LeaseAuthority authority;
   private final Map<NodeId, Member> members = new TreeMap<>();
+  private final GrantorChange change = new GrantorChange();
+  private Grantors grantors;
   private long term;
   private boolean ready;
   private long arrivedNanos;
@@ -43,7 +47,11 @@ final class SystemReplica implements RaftMember.Listener {
     Settings settings = world.settings();
     this.authority = new LeaseAuthority(settings.leaseNanos(), settings.marginNanos());
     this.arrivedNanos = now();
+    this.grantors = world.firstGrantors();
     node.every(40, this::declare);
+    if (world.floorMode() != FloorMode.MEMBERS) {
+      node.every(40, this::changeGrantors);
+    }
   }
 
   @Override
@@ -58,6 +66,12 @@ final class SystemReplica implements RaftMember.Listener {
           Effect.Ruled _,
           Effect.Taken _,
           Effect.Locks _ -> {}
+      case Effect.SetGrantors set -> {
+        if (set.grantors().epoch() == grantors.epoch() + 1) {
+          grantors = set.grantors();
+          world.floorOracle().committed(grantors);
+        }
+      }
       case Effect.Register register -> register(register.member());
       case Effect.Activate activate -> activate(activate.member());
       case Effect.DeclareDown down -> down.members().forEach(this::down);
@@ -154,6 +168,44 @@ final class SystemReplica implements RaftMember.Listener {
   /// Returns what this replica has applied, for whoever watches.
   List<Member> state() {
     return List.copyOf(members.values());
+  }
+
+  Grantors grantors() {
+    return grantors;
+  }
+
+  void acknowledged(NodeId from, long epoch) {
+    change.acknowledged(from, epoch);
+  }
+
+  /// Completes a change of grantors, or begins one to any set of members.
+  private void changeGrantors() {
+    if (!ready || !node.member()) {
+      return;
+    }
+    List<NodeId> live =
+        members.values().stream()
+            .filter(member -> member.status() != Status.DOWN)
+            .map(member -> member.incarnation().node())
+            .toList();
+    if (grantors.joint()) {
+      if (change.mayComplete(grantors, live)
+          || world.weak(
+              grantors.needsMemberFloor()
+                  ? Weakening.UPGRADE_NOT_ACKNOWLEDGED
+                  : Weakening.CHANGE_NOT_ACKNOWLEDGED)) {
+        propose(new Effect.SetGrantors(grantors.completed(node.hlc().tick())), () -> {});
+      }
+    } else if (world.stormy() && world.scheduler().chance(0.12)) {
+      List<NodeId> target = live.stream().filter(_ -> world.scheduler().chance(0.6)).toList();
+      if (!target.isEmpty()) {
+        Grantors next =
+            world.weak(Weakening.NO_JOINT_CONFIGURATION)
+                ? new Grantors(grantors.epoch() + 1, target, List.of(), node.hlc().tick())
+                : grantors.changingTo(target);
+        propose(new Effect.SetGrantors(next), () -> {});
+      }
+    }
   }
 
   private void declare() {

@@ -31,7 +31,7 @@ public enum Weakening {
   /// C3: a newcomer activates after it registered, without introductions.
   NO_INTRODUCTIONS,
   /// C3: when a member goes down during a join, the others are not asked again.
-  NO_SECOND_ROUND,
+  NO_SECOND_ROUND(FloorMode.UPGRADE),
   /// C3: members learn of newcomers by introductions only, not from the system shard's state too.
   ONLY_INTRODUCTIONS,
   /// C3: activation does not ask whether the incarnation is still registered.
@@ -44,5 +44,70 @@ public enum Weakening {
   /// T3: a retried write is evaluated anew.
   FORGET_OUTCOMES,
   /// T3: a failed comparison is answered without being remembered under its id.
-  FORGET_FAILED_CONDITION
+  FORGET_FAILED_CONDITION,
+  /// C2: responses do not wait for the quorum floor.
+  QUORUM_FLOOR_NOT_AWAITED(FloorMode.QUORUM),
+  /// C2: one report counts as a quorum.
+  FLOOR_OF_ONE_REPORT(FloorMode.QUORUM),
+  /// C2: a report covers its clock whatever the clocks of its holders.
+  FLOOR_IGNORES_HOLDERS(FloorMode.QUORUM),
+  /// C2: a report covers timestamps above its own clock.
+  FLOOR_IGNORES_GRANTOR_CLOCK(FloorMode.QUORUM),
+  /// C2: a report lists the holders of an earlier moment than its clock.
+  HOLDERS_READ_BEFORE_CLOCK(FloorMode.QUORUM),
+  /// C2: a relay answers with its own clock.
+  RELAY_OF_OWN_CLOCK(FloorMode.QUORUM),
+  /// C4: the liveness lease is enough to serve.
+  SERVE_WITHOUT_TIMESTAMP_LEASE(FloorMode.QUORUM),
+  /// C4: one grant counts as a quorum.
+  LEASE_OF_ONE_GRANT(FloorMode.QUORUM),
+  /// C4: a grant does not carry the grantor's clock.
+  GRANT_WITHOUT_CLOCK(FloorMode.QUORUM),
+  /// C4: a grant counts from its arrival.
+  GRANT_TIMED_FROM_REPLY(FloorMode.QUORUM),
+  /// C4: a holder ignores that the grantor has shortened the lease.
+  GRANT_AS_LONG_AS_REQUESTED(FloorMode.QUORUM),
+  /// C4: a grantor allows nothing for the rates of clocks.
+  GRANT_WITHOUT_MARGIN(FloorMode.QUORUM),
+  /// C4: a restarted grantor assumes that it has granted nothing.
+  RESTART_FORGETS_GRANTS(FloorMode.QUORUM),
+  /// C4: a restarted node begins with an old configuration.
+  START_BEFORE_REGISTRATION(FloorMode.QUORUM),
+  /// C4: a holder counts its grants after releasing them.
+  RELEASE_KEEPS_LEASE(FloorMode.QUORUM),
+  /// C4: a grant that was in flight at a release counts.
+  GRANT_COUNTS_AFTER_RELEASE(FloorMode.QUORUM),
+  /// C4: a delayed release drops a later grant.
+  RELEASE_OUT_OF_ORDER(FloorMode.QUORUM),
+  /// C4: the grantors change in one step.
+  NO_JOINT_CONFIGURATION(FloorMode.QUORUM),
+  /// C4: during a change a lease needs only the new grantors.
+  JOINT_LEASE_OF_ONE_SET(FloorMode.QUORUM),
+  /// C4: during a change the floor needs only the new grantors.
+  JOINT_FLOOR_OF_ONE_SET(FloorMode.QUORUM),
+  /// C4: a change completes without a majority of the old grantors.
+  CHANGE_NOT_ACKNOWLEDGED(FloorMode.QUORUM),
+  /// C4: a grantor acknowledges a change that its holders do not know.
+  ACKNOWLEDGE_BEFORE_HOLDERS(FloorMode.QUORUM),
+  /// C4: a grant does not carry the configuration.
+  GRANT_WITHOUT_CONFIGURATION(FloorMode.QUORUM),
+  /// C4: a report does not carry the configuration.
+  REPORT_WITHOUT_CONFIGURATION(FloorMode.QUORUM),
+  /// C4: holders need not reach the clock of former grantors.
+  NO_MIN_HLC(FloorMode.QUORUM),
+  /// C4: the upgrade completes before every member knows of it.
+  UPGRADE_NOT_ACKNOWLEDGED(FloorMode.UPGRADE),
+  /// C4: the member floor ends when the upgrade begins.
+  UPGRADE_DROPS_MEMBER_FLOOR(FloorMode.UPGRADE);
+
+  /// The floor under which the clause is tested.
+  final FloorMode floorMode;
+
+  Weakening() {
+    this(FloorMode.MEMBERS);
+  }
+
+  Weakening(FloorMode floorMode) {
+    this.floorMode = floorMode;
+  }
 }

@@ -4,6 +4,7 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.txn.floor.Grantors;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,6 +35,8 @@ final class World {
   private final Map<ShardId, List<NodeId>> voters = new LinkedHashMap<>();
   private final double lateNotices;
   private final double longPauses;
+  private final FloorOracle floorOracle = new FloorOracle(this);
+  private FloorMode floorMode;
   private boolean stormy = true;
   private @Nullable TxnScene transactions;
 
@@ -41,6 +44,12 @@ final class World {
     this.settings = settings;
     this.weakenings = Set.copyOf(weakenings);
     this.trace = trace;
+    this.floorMode =
+        weakenings.stream()
+            .sorted()
+            .map(weakening -> weakening.floorMode)
+            .findFirst()
+            .orElse(FloorMode.of(seed));
     this.scheduler = new Scheduler(Randomness.seeded(seed));
     this.network = new Network(scheduler);
     this.oracle = new Oracle(this);
@@ -111,12 +120,39 @@ final class World {
   TxnScene transactions(Set<TxnWeakening> left) {
     TxnScene scene = new TxnScene(this, left);
     transactions = scene;
+    if (!left.isEmpty()) {
+      // The cheapest to simulate; the rules of transactions are the same under every floor.
+      floorMode = FloorMode.MEMBERS;
+    }
     return scene;
   }
 
   /// Returns what transactions add; null in a world of single-key operations.
   @Nullable TxnScene transactions() {
     return transactions;
+  }
+
+  FloorMode floorMode() {
+    return floorMode;
+  }
+
+  /// Overrides the mode that the seed chose; to be called before anything starts.
+  void floorMode(FloorMode mode) {
+    floorMode = mode;
+  }
+
+  Grantors firstGrantors() {
+    return floorMode == FloorMode.QUORUM
+        ? new Grantors(1, voters(ShardId.SYSTEM), List.of(), 0)
+        : Grantors.NONE;
+  }
+
+  FloorOracle floorOracle() {
+    return floorOracle;
+  }
+
+  boolean stormy() {
+    return stormy;
   }
 
   void calm() {

@@ -31,6 +31,15 @@ class SimulationTest {
   }
 
   @Test
+  void theRegressionSeedsPassUnderEveryFloor() {
+    for (FloorMode mode : FloorMode.values()) {
+      for (long seed : REGRESSIONS) {
+        assertThat(Simulation.run(seed, mode).violation()).as(mode + " " + seed).isEmpty();
+      }
+    }
+  }
+
+  @Test
   void theSameSeedGivesTheSameTraceByteForByte() {
     EnumSet<Weakening> none = EnumSet.noneOf(Weakening.class);
     for (long seed = 1; seed <= 5; seed++) {
