@@ -517,6 +517,9 @@ final class ActiveNode implements AutoCloseable {
 
     @Override
     public void notLeading(ShardId shard) {
+      if (!closed) {
+        resources.background().execute(timestampLeases::tick);
+      }
       SystemLeader office = systemLeader;
       if (shard.equals(ShardId.SYSTEM) && office != null) {
         office.lost();

@@ -14,7 +14,8 @@ public record Serving(HlcClock clock, FloorKeeper floor, Lease lease, HeldKeys h
     /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
     boolean valid();
 
-    /// Returns whether a follower may begin a read at a closed timestamp now.
+    /// Returns whether a follower may begin a read at a closed timestamp now. This is the liveness
+    /// lease, which also keeps the view of the cluster fresh.
     default boolean validForFollower() {
       return valid();
     }

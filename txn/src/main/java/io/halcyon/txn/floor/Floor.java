@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Rule C2 for one incarnation of a node: a version at c is acknowledged or shown only when every
 /// member has been heard of with a hybrid clock at or above c.
 ///
+/// It applies below cluster version 12 and during the upgrade; {@link QuorumFloor} replaces it.
+///
 /// A member is (node, incarnation); joining ones and oneself are included. Oneself is not stored
 /// here: {@link #passed} takes the own clock. What this node has *heard* is always a lower bound of
 /// where a member's clock is, since that never goes back.
