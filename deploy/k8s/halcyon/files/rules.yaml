@@ -13,7 +13,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Node {{ $labels.pod }} holds no liveness lease and serves nothing.
+          summary: Node {{ $labels.pod }} holds no liveness lease and is not ready.
           runbook: docs/operate/runbooks.md#halcyonnodewithoutlease
       - alert: HalcyonShardWithoutLeader
         expr: count by (namespace, shard) (halcyon_replica_leader) > 0 and sum by (namespace, shard) (halcyon_replica_leader) == 0
