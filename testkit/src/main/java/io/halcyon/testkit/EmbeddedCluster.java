@@ -2,10 +2,8 @@ package io.halcyon.testkit;
 
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.id.ShardId;
 import io.halcyon.node.NodeConfig;
 import io.halcyon.node.membership.MembershipConfig;
-import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -32,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Closing it ends everything, and deletes the data if it is in a temporary directory.
 public final class EmbeddedCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final Duration BALANCING_PATIENCE = Duration.ofSeconds(15);
   private static final long POLL_MILLIS = 20;
 
   private final ClusterSpec spec;
@@ -96,7 +93,6 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
       cluster.startRouter();
       cluster.awaitReady(spec.readyWithin());
-      cluster.awaitPreferredLeaders();
       started = true;
     } finally {
       if (!started) {
@@ -104,28 +100,6 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
     }
     return cluster;
-  }
-
-  /// A change of leader aborts the transactions that hold locks, so the first balancing is waited
-  /// for. A stored cluster may have reasons to stay unbalanced, and is then used as it is.
-  private void awaitPreferredLeaders() {
-    long end = SystemClock.INSTANCE.monotonicNanos() + BALANCING_PATIENCE.toNanos();
-    await(
-        () ->
-            hasPreferredLeaders(admin().cluster())
-                || SystemClock.INSTANCE.monotonicNanos() - end > 0,
-        BALANCING_PATIENCE.multipliedBy(2));
-  }
-
-  private static boolean hasPreferredLeaders(GetClusterResponse cluster) {
-    return cluster.getState().getShardsList().stream()
-        .filter(shard -> shard.getId() != ShardId.SYSTEM.value() && shard.getReplicasCount() > 1)
-        .allMatch(shard ->
-            cluster.getReplicasList().stream()
-                .anyMatch(replica ->
-                    replica.getShard() == shard.getId()
-                        && replica.getNode() == shard.getReplicas(0).getNode()
-                        && replica.getRole().equals("LEADER")));
   }
 
   private List<String> contacts() {

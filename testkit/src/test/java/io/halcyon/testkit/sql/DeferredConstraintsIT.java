@@ -8,6 +8,8 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -29,7 +31,7 @@ class DeferredConstraintsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     sql = cluster.client().sql();
     sql.update(
         "CREATE TABLE seat (id int PRIMARY KEY, v int CONSTRAINT once UNIQUE INITIALLY DEFERRED)");

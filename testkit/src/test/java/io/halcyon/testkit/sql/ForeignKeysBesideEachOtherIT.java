@@ -6,6 +6,8 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +32,7 @@ class ForeignKeysBesideEachOtherIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     sql = cluster.client().sql();
     sql.update(
         """

@@ -3,12 +3,14 @@ package io.halcyon.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.sql.Rivals.Answered;
 import io.halcyon.testkit.sql.Rivals.Outcome;
 import io.halcyon.testkit.sql.Rivals.Step;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +44,7 @@ class InterleavingsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     halcyon =
         new Rivals("jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
     Integer port = Integer.getInteger("halcyon.differential.postgres");

@@ -59,10 +59,12 @@ class LargeTransactionsIT {
   @BeforeAll
   static void start() throws Exception {
     cluster =
-        SteadyCluster.start(
-            Halcyon.cluster(1)
-                .routerSettings(config ->
-                    ConfigLoader.of("router", config).file("test", SETTINGS).load().value()));
+        Halcyon.cluster(1)
+            .shards(3)
+            .readyWithin(Duration.ofMinutes(5))
+            .routerSettings(
+                config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())
+            .start();
   }
 
   @AfterAll

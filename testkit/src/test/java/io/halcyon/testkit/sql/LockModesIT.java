@@ -3,7 +3,9 @@ package io.halcyon.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,7 @@ class LockModesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     Integer postgres = Integer.getInteger("halcyon.differential.postgres");
     url =
         postgres == null

@@ -12,6 +12,8 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -36,7 +38,7 @@ class ReadCommittedIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     sql = cluster.client().sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");

@@ -7,7 +7,9 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,7 @@ class RowLocksIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     sql = cluster.client().sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");

@@ -49,9 +49,8 @@ final class Anchor {
   @Nullable Response decided(TxnRef txn) {
     TxnOutcome record = scene.state().record(txn);
     RequestOutcome request = scene.state().outcome(txn.id().request());
-    // A client that uses one id with two anchors gets two outcomes, and a token move can replace
-    // one
-    // by the other. An attempt's own commit record still stands.
+    // A client that uses one id with two anchors gets two outcomes, and a token move can
+    // replace one by the other. An attempt's own commit record still stands.
     if (request != null
         && (request.winner().equals(txn.id()) || !(record instanceof TxnOutcome.Committed))) {
       TxnRef winner = new TxnRef(request.winner(), txn.anchor());
