@@ -2,16 +2,24 @@ package io.halcyon.testkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DrainNodeRequest;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.TransferLeaderRequest;
+import io.halcyon.proto.v1.UndrainNodeRequest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -132,14 +140,29 @@ class PlannedChangesIT {
     }
   }
 
-  /// Last, because the node stays drained.
+  /// Last, because the cluster loses a node.
   @Test
   @Order(Integer.MAX_VALUE)
-  void drainingUnderLoadAbortsNothing() throws Exception {
+  void drainingAndDecommissioningUnderLoadAbortNothing() throws Exception {
     long node = leaders().getFirst().getNode();
     abortsNothing(() -> {
       var _ = cluster.admin().drain(DrainNodeRequest.newBuilder().setNode(node).build(), PATIENCE);
       while (leaders().stream().anyMatch(leader -> leader.getNode() == node)) {
+        var _ = cluster.client().sql().query("SELECT pg_sleep(0.1)");
+      }
+      cluster.addNode();
+      cluster.awaitReady(PATIENCE);
+      long leaving = leaders().getFirst().getNode();
+      var _ =
+          cluster.admin().undrain(UndrainNodeRequest.newBuilder().setNode(node).build(), PATIENCE);
+      var _ =
+          cluster
+              .admin()
+              .decommission(
+                  DecommissionNodeRequest.newBuilder().setNode(leaving).build(), PATIENCE);
+      while (cluster.admin().cluster().getState().getShardsList().stream()
+          .flatMap(shard -> shard.getReplicasList().stream())
+          .anyMatch(replica -> replica.getNode() == leaving)) {
         var _ = cluster.client().sql().query("SELECT pg_sleep(0.1)");
       }
     });
@@ -207,13 +230,32 @@ class PlannedChangesIT {
         .toList();
   }
 
+  /// Returns when every data shard has a leader of a later term.
   private static void transferAllLeaders() {
-    for (ReplicaStatus replica : leaders()) {
-      var request =
-          TransferLeaderRequest.newBuilder()
-              .setShard(replica.getShard())
-              .setTargetNode(replica.getNode() % 3 + 1);
+    int shards = cluster.admin().cluster().getState().getShardsCount() - 1;
+    Map<Integer, Long> terms = new HashMap<>();
+    Set<Integer> changed = new HashSet<>();
+    while (changed.size() < shards) {
+      for (ReplicaStatus leader : leaders()) {
+        if (leader.getTerm() > terms.computeIfAbsent(leader.getShard(), _ -> leader.getTerm())) {
+          changed.add(leader.getShard());
+        } else {
+          transfer(leader);
+        }
+      }
+    }
+  }
+
+  private static void transfer(ReplicaStatus leader) {
+    var request =
+        TransferLeaderRequest.newBuilder()
+            .setShard(leader.getShard())
+            .setTargetNode(leader.getNode() % 3 + 1);
+    try {
       var _ = cluster.admin().transfer(request.build(), PATIENCE);
+    } catch (HalcyonException e) {
+      // Balancing may be transferring the same shard.
+      assertThat(e.failure()).isInstanceOfAny(Failure.Unavailable.class, Failure.NotLeader.class);
     }
   }
 }
