@@ -134,7 +134,9 @@ final class BoundedIterator implements AutoCloseable {
   }
 
   byte[] value() {
-    return iterator.value();
+    byte[] value = iterator.value();
+    scope.copied(keyLength + value.length);
+    return value;
   }
 
   /// Copies the first bytes of the value; returns its whole length.

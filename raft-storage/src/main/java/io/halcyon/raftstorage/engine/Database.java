@@ -130,7 +130,9 @@ final class Database implements AutoCloseable {
   /// Returns a copy of a record's value; one native call, one allocation.
   byte @Nullable [] get(ColumnFamily family, byte[] key) {
     try {
-      return rocks.get(handle(family), readOptions(), key);
+      byte[] value = rocks.get(handle(family), readOptions(), key);
+      ReadScope.current().copied(value == null ? 0 : value.length);
+      return value;
     } catch (RocksDBException e) {
       throw failure(e);
     }
@@ -140,8 +142,11 @@ final class Database implements AutoCloseable {
   /// RocksDB#NOT_FOUND}. One native call, no allocation on the heap.
   int get(ColumnFamily family, byte[] buffer, int offset, int length, byte[] target) {
     try {
-      return rocks.get(
-          handle(family), readOptions(), buffer, offset, length, target, 0, target.length);
+      int found =
+          rocks.get(
+              handle(family), readOptions(), buffer, offset, length, target, 0, target.length);
+      ReadScope.current().copied(found);
+      return found;
     } catch (RocksDBException e) {
       throw failure(e);
     }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.runtime.Machine;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -12,13 +13,20 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The platform threads on which a process waits for its disks. Their number is the I/O queue
-/// depth, so it far exceeds the cores; idle ones end. Callers bound what they queue.
+/// depth, so it far exceeds the cores; idle ones end. Fewer may read much at once, as the heap
+/// allows. Callers bound what they queue.
 ///
 /// Thread-safe. A task given after {@link #close} is dropped.
 final class ReadPool implements Executor, AutoCloseable {
   private static final int THREADS = Math.max(64, 4 * Runtime.getRuntime().availableProcessors());
   private static final int IDLE_SECONDS = 30;
 
+  /// A large read takes up to about a quarter of this, with its encoded answer.
+  private static final long HEAP_PER_LARGE_READ = 128 << 20;
+
+  private final Semaphore largeReads =
+      new Semaphore(
+          Math.clamp(Machine.current().heapBytes() / HEAP_PER_LARGE_READ, 2, THREADS), true);
   private final LongAdder blockingReads = new LongAdder();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -36,7 +44,7 @@ final class ReadPool implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
-    threads.execute(task);
+    threads.execute(() -> ReadScope.limited(largeReads, task));
   }
 
   /// Runs `part` for each number below `count` in parallel and waits for all. The caller takes
@@ -58,7 +66,7 @@ final class ReadPool implements Executor, AutoCloseable {
           }
         };
     for (int helpers = 1; helpers < count && next.get() < count; helpers++) {
-      execute(worker);
+      threads.execute(worker);
     }
     worker.run();
     done.acquireUninterruptibly(count);

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import io.halcyon.txn.participant.WouldBlockException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -12,6 +13,9 @@ public final class ReadScope {
   /// The work of one cache-only scope, in iterator steps: a few milliseconds.
   private static final int STEPS_MAX = 8192;
 
+  /// A task of the read pool that has read more is a large one.
+  private static final int SMALL_BYTES = 256 << 10;
+
   private static final ThreadLocal<ReadScope> CURRENT = ThreadLocal.withInitial(ReadScope::new);
 
   /// A snapshot that all reads of a scope use.
@@ -22,6 +26,10 @@ public final class ReadScope {
   private boolean cacheOnly;
   private int stepsLeft;
   private @Nullable View view;
+
+  // Of the read pool's task; null on other threads.
+  private @Nullable Semaphore largeReads;
+  private long bytes;
 
   private ReadScope() {}
 
@@ -64,6 +72,31 @@ public final class ReadScope {
     } finally {
       scope.view = outer;
       database.release(snapshot);
+    }
+  }
+
+  /// Runs a task that takes a permit once it has read much, and keeps it to its end.
+  static void limited(Semaphore largeReads, Runnable task) {
+    ReadScope scope = current();
+    scope.largeReads = largeReads;
+    scope.bytes = 0;
+    try {
+      task.run();
+    } finally {
+      scope.largeReads = null;
+      if (scope.bytes > SMALL_BYTES) {
+        largeReads.release();
+      }
+    }
+  }
+
+  /// Counts bytes that are copied to the heap; may wait for a permit.
+  void copied(int length) {
+    if (largeReads != null && !cacheOnly && bytes <= SMALL_BYTES) {
+      bytes += Math.max(0, length);
+      if (bytes > SMALL_BYTES) {
+        largeReads.acquireUninterruptibly();
+      }
     }
   }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.txn.participant.WouldBlockException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,29 @@ class ReadScopeTest {
       wouldBlock(() -> db.newest(key));
       wouldBlock(() -> db.scan(key, key + "z", false, 20, 5));
     }
+    db.store.close();
+    try (Database database = Database.open(StoreFixture.SHARD, db.directory, db.environment)) {
+      for (char first = 1; first < 200; first++) {
+        byte[] key = bytes(first + "x");
+        wouldBlock(() -> Arrays.toString(database.get(ColumnFamily.NEWEST, key)));
+      }
+    }
+  }
+
+  @Test
+  void onlyALargeReadHoldsAPermit() {
+    Semaphore permits = new Semaphore(2);
+
+    ReadScope.limited(
+        permits,
+        () -> {
+          db.scan(key(0), key(100), false, 10, KEYS);
+          assertThat(permits.availablePermits()).isEqualTo(2);
+          db.scan("k", "l", false, 10, KEYS);
+          assertThat(permits.availablePermits()).isEqualTo(1);
+        });
+
+    assertThat(permits.availablePermits()).isEqualTo(2);
   }
 
   @Test
