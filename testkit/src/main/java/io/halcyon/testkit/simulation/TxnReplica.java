@@ -44,6 +44,7 @@ final class TxnReplica implements RaftMember.Listener {
     // What has landed while a change of rules was waited for.
     private final List<Runnable> deferred = new ArrayList<>();
     private @Nullable Participant participant;
+    private @Nullable TxnDisk disk;
     private long lastCall;
     private int proposals;
     // Everything at or below it counts as read.
@@ -117,11 +118,12 @@ final class TxnReplica implements RaftMember.Listener {
   }
 
   private void begin(Leading now, LockTable locks) {
+    now.disk = new TxnDisk(world.scheduler(), scene, node, state);
     now.participant =
         new Participant(
             scene.participants(),
             new Bound(now.term, now.raised),
-            state,
+            now.disk,
             cache(now),
             TxnProgram::patched,
             locks);
@@ -267,8 +269,23 @@ final class TxnReplica implements RaftMember.Listener {
     long millis = node.machine().clock().monotonicNanos() / Scheduler.MILLI;
     List<Effect> effects = participant.step(input, new Now(node.hlc().tick(), millis));
     evaluating = null;
+    Input lost = Objects.requireNonNull(now.disk).reservationLost(effects);
     for (Effect effect : effects) {
       perform(now, effect);
+    }
+    if (lost != null) {
+      step(lost, null);
+    }
+  }
+
+  private void readDone(@Nullable Participant asking, Input done) {
+    if (leading == null || leading.participant != asking) {
+      return;
+    }
+    if (tenancy.busy()) {
+      node.soon(() -> readDone(asking, done));
+    } else {
+      step(done, null);
     }
   }
 
@@ -285,8 +302,9 @@ final class TxnReplica implements RaftMember.Listener {
       }
       case Effect.Reply reply -> reply(now, reply);
       case Effect.Read(var read) -> {
-        read.run(state);
-        step(new Input.ReadDone(read), null);
+        Participant asking = now.participant;
+        Objects.requireNonNull(now.disk)
+            .run(read, () -> readDone(asking, new Input.ReadDone(read)));
       }
       case Effect.Drop drop -> {
         Waiting waiting = now.calls.remove(drop.call());

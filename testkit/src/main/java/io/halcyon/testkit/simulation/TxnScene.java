@@ -29,6 +29,7 @@ final class TxnScene {
   private boolean impatient;
   private boolean spilling;
   private boolean inserting;
+  private boolean slowDisks;
   private boolean locking;
   private boolean handingOver;
   private final TxnLockChain lockChain = new TxnLockChain();
@@ -112,6 +113,15 @@ final class TxnScene {
 
   boolean spilling() {
     return spilling;
+  }
+
+  /// From now on shards read asynchronously and in pages: see {@link TxnDisk}.
+  void slowDownDisks() {
+    slowDisks = true;
+  }
+
+  boolean slowDisks() {
+    return slowDisks;
   }
 
   /// From now on keys come and go, and many are written without being read.

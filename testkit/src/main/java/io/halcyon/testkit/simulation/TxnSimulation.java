@@ -174,6 +174,28 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 2 == 0, manner.andThen(TxnScene::handOver), tracing);
   }
 
+  /// Runs one seed in which shards read asynchronously and in pages. Some seeds add lock modes,
+  /// moving keys, impatient sessions, unread keys or spilled writes.
+  public static Result runWithSlowDisks(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.slowDownDisks();
+          if (seed % 4 == 0) {
+            scene.lock();
+          }
+          if (seed % 5 == 0) {
+            scene.insert();
+          }
+          if (seed % 7 == 0) {
+            scene.losePatience();
+          }
+          if (seed % 11 < 2) {
+            scene.spill();
+          }
+        };
+    return run(seed, weakenings, seed % 3 == 0, manner, tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();

@@ -91,6 +91,18 @@ public enum TxnWeakening {
   KEY_CHANGES_PASS_KEY_SHARE,
   /// A `KEY_SHARED` lock is verified, but a key may then change below the commit timestamp.
   KEY_SHARE_NOT_PINNED,
+  /// An asynchronous read takes versions and intents from different states.
+  READ_WITHOUT_SNAPSHOT,
+  /// Prefetched versions are used although a later change has landed.
+  STALE_PREFETCH,
+  /// A page of intents is used although a later change has landed.
+  STALE_INTENT_PAGE,
+  /// The validation of a range ends with its first page.
+  VALIDATION_OF_FIRST_PAGE,
+  /// A one-phase commit does not count as in flight while it is validated.
+  VALIDATION_WITHOUT_RESERVATION,
+  /// A new leader does not index the intents of earlier terms.
+  EARLIER_INTENTS_NOT_INDEXED,
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -126,6 +138,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns the handover of locks.
   public boolean ofHandover() {
     return compareTo(HANDOVER_WHILE_SERVING) >= 0 && compareTo(HANDOVER_AFTER_TRANSFER) <= 0;
+  }
+
+  /// Returns whether it concerns asynchronous reads or paging.
+  public boolean ofSlowDisks() {
+    return compareTo(READ_WITHOUT_SNAPSHOT) >= 0 && compareTo(EARLIER_INTENTS_NOT_INDEXED) <= 0;
   }
 
   /// Returns whether it concerns keys that move between shards.

@@ -135,6 +135,16 @@ class TxnSimulationTest {
     }
   }
 
+  @Test
+  void asynchronousReadsAndPagingChangeNoResult() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runWithSlowDisks(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed " + seed + "\n" + end(TxnSimulation.runWithSlowDisks(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
   private static String end(TxnSimulation.Result result) {
     return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
   }

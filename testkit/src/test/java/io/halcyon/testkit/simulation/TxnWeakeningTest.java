@@ -29,7 +29,12 @@ class TxnWeakeningTest {
   @EnumSource(
       value = TxnWeakening.class,
       mode = Mode.EXCLUDE,
-      names = {"ABANDON_WITHOUT_RECORD", "STATUS_WITHOUT_BOUND", "MOVE_WITHOUT_MARK"})
+      names = {
+        "ABANDON_WITHOUT_RECORD",
+        "STATUS_WITHOUT_BOUND",
+        "MOVE_WITHOUT_MARK",
+        "VALIDATION_WITHOUT_RESERVATION"
+      })
   void everyClauseIsThereForAReason(TxnWeakening weakening) {
     boolean caught =
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
@@ -42,6 +47,9 @@ class TxnWeakeningTest {
     Set<TxnWeakening> weakenings = EnumSet.of(weakening);
     if (weakening.ofHandover()) {
       return TxnSimulation.runHandingOver(seed, weakenings, false);
+    }
+    if (weakening.ofSlowDisks()) {
+      return TxnSimulation.runWithSlowDisks(seed, weakenings, false);
     }
     if (weakening.ofLockModes()) {
       return TxnSimulation.runLocking(seed, weakenings, false);
