@@ -37,21 +37,23 @@ public final class Spool implements AutoCloseable {
 
   /// Adds at least one row; fails as {@link #fill}.
   public void add(Batch rows) {
-    if (file == null && !memory.offer(rows, 0)) {
-      if (memory.canSpill(types)) {
-        file = memory.file(types);
-        kept.forEach(file::write);
-        kept = new ArrayList<>();
-        memory.release();
-      } else {
-        memory.keep(rows);
-      }
-    }
+    if (file == null && !memory.offer(rows, 0) && !spill()) { memory.keep(rows); }
     if (file == null) {
       kept.add(rows);
     } else {
       file.write(rows);
     }
+  }
+
+  /// Keeps the rows in a file from now on; returns false if they cannot go there.
+  public boolean spill() {
+    if (file == null && memory.canSpill(types)) {
+      file = memory.file(types);
+      kept.forEach(file::write);
+      kept = new ArrayList<>();
+      memory.release();
+    }
+    return file != null;
   }
 
   public boolean isEmpty() {
