@@ -19,6 +19,7 @@ import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -79,7 +80,7 @@ final class ParticipantHost {
   private long heldBytes;
   private long patientNanos;
   // Read by any thread.
-  private volatile long complete;
+  private volatile long closedForWatches;
   private volatile boolean locked;
 
   /// Begins; no entry may be in flight.
@@ -403,14 +404,17 @@ final class ParticipantHost {
       participant.closed(closable);
       closed = closable;
     }
-    complete = prompt ? Math.min(closed, intents.earliest() - 1) : 0;
+    closedForWatches = prompt ? closed : 0;
     return closed;
   }
 
-  /// Returns a timestamp up to which everything is applied and nothing more will be written, for
-  /// watches; 0 until a turn has seen that they want it ({@link Closing#want}). Any thread.
-  long complete() {
-    return complete;
+  /// Returns a timestamp up to which everything in some spans is applied and nothing more will be
+  /// written, for watches; 0 until a turn has seen that they want it ({@link Closing#want}). Any
+  /// thread.
+  long complete(List<Span> spans) {
+    // In this order: every intent at or below what is closed has been indexed.
+    long promised = closedForWatches;
+    return Math.min(promised, intents.earliest(spans) - 1);
   }
 
   /// Any thread.

@@ -19,6 +19,8 @@ import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.participant.IntentHolder;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txnwire.TxnCodec;
 import java.util.Comparator;
 import java.util.List;
@@ -465,6 +467,12 @@ public final class Replica {
   /// will write any more, for watches; negative when this replica does not lead, 0 when it is about
   /// to find out.
   public long resolved() {
+    return resolved(List.of(new Span(new Key(new byte[0]), null)));
+  }
+
+  /// The same for some spans, which a bulk transaction elsewhere does not hold back. It may be less
+  /// than an earlier answer, which stays true.
+  public long resolved(List<Span> spans) {
     LeaderState state = leader;
     if (state == null) {
       return -1;
@@ -480,7 +488,7 @@ public final class Replica {
       proposer.kick();
       return 0;
     }
-    long applied = host == null ? state.allAppliedUpTo(latest) : host.complete();
+    long applied = host == null ? state.allAppliedUpTo(latest) : host.complete(spans);
     if (host != null && latest - applied > ParticipantHost.CLOSING_LAG_MAX) {
       // Its turn moves it on; who asks does so again and again.
       proposer.kick();
@@ -494,12 +502,12 @@ public final class Replica {
 
   /// Returns a timestamp at or below which no transaction will write any more, as far as that is
   /// the participant's to say.
-  public long completeUpTo() {
+  public long completeUpTo(List<Span> spans) {
     ParticipantHost host = proposer.host();
     if (host == null) {
       return mayHoldIntents() ? 0 : Long.MAX_VALUE;
     }
-    return host.complete();
+    return host.complete(spans);
   }
 
   /// Returns the term in which this replica leads and serves, 0 if it does not.

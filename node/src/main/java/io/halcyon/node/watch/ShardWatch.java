@@ -11,6 +11,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
 import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,6 +37,7 @@ public final class ShardWatch {
   private final Serving.Lease lease;
   private final FloorKeeper floor;
   private final WatchedKeys watched;
+  private final List<Span> spans;
   private final WatchSink sink;
   private final Executor background;
   private final AtomicInteger drives = new AtomicInteger();
@@ -69,6 +71,7 @@ public final class ShardWatch {
     this.lease = lease;
     this.floor = floor;
     this.watched = watched;
+    this.spans = watched.spans();
     this.sink = sink;
     this.background = background;
   }
@@ -77,7 +80,7 @@ public final class ShardWatch {
   void begin(long afterTimestamp) {
     try {
       term = replica.servingTerm();
-      long resolved = replica.resolved();
+      long resolved = replica.resolved(spans);
       if (resolved < 0) {
         fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
         return;
@@ -150,7 +153,7 @@ public final class ShardWatch {
 
   private void advance() {
     long session = lease.session();
-    long resolved = replica.resolved();
+    long resolved = replica.resolved(spans);
     // In another term the queue may lack what a checkpoint brought in between.
     if (resolved < 0 || replica.servingTerm() != term) {
       fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
@@ -161,7 +164,7 @@ public final class ShardWatch {
     }
     if (fromNow) {
       // What is written from now on lies above what is stored, but for transactions.
-      sent = Math.min(sent, Math.max(resolved, replica.completeUpTo()));
+      sent = Math.min(sent, Math.max(resolved, replica.completeUpTo(spans)));
       fromNow = false;
     }
     while (!ended && sink.ready() && (page != null || sent < resolved)) {

@@ -1,9 +1,12 @@
 package io.halcyon.node.watch;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -54,6 +57,12 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
         prefixes.stream().map(prefix -> new Range(prefix, StoredKey.prefixEnd(prefix))).toList(),
         epoch,
         replaced);
+  }
+
+  List<Span> spans() {
+    return Lists.map(
+        ranges,
+        range -> new Span(new Key(range.start), range.end == null ? null : new Key(range.end)));
   }
 
   boolean contain(byte[] key) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// What a watch tells of transactions, whose writes are resolved after they have committed.
@@ -60,6 +61,48 @@ class TransactionWatchTest extends WatchFixture {
       assertThat(received.events.subList(0, 2)).containsExactlyInAnyOrder(at + " a=1", at + " b=1");
       assertThat(received.events.subList(2, 3)).containsExactly(event(later, "c=2"));
       assertThat(received.events).hasSize(3);
+    }
+  }
+
+  @Test
+  void aBulkTransactionHoldsBackOnlyWatchesOfItsKeys() throws IOException {
+    try (TestShard shard = start(1)) {
+      shard.elapse(1_500);
+      TxnRef txn = Transactions.txn("elsewhere");
+      for (int from = 0; from < 3_000; from += 1_000) {
+        var writes =
+            IntStream.range(from, from + 1_000)
+                .mapToObj(i -> set("large/table/" + i, "1"))
+                .toList();
+        shard.transact(1, new Request.Prepare(txn, writes, 0)).as(Response.Prepared.class);
+      }
+      Received same = feed(shard, 1, "large/");
+      Received other = feed(shard, 1, "small/");
+      Answer first = shard.write(1, put("small/a", "1"));
+      shard.write(1, put("large/a", "1"));
+      passTime(shard);
+      assertThat(same.events).isEmpty();
+      assertThat(other.events).containsExactly(event(first, "small/a=1"));
+
+      var late = new Request.Prepare(txn, List.of(set("small/b", "2")), 1);
+      long at = shard.transact(1, late).as(Response.Prepared.class).at();
+      Answer last = shard.write(1, put("small/c", "3"));
+      passTime(shard);
+      assertThat(other.resolved).isLessThan(at);
+      shard.transact(1, resolve(txn, new TxnOutcome.Committed(at), "small/b"));
+      passTime(shard);
+
+      assertThat(same.events).hasSize(3_001);
+      assertThat(other.events)
+          .containsExactly(event(first, "small/a=1"), at + " small/b=2", event(last, "small/c=3"));
+    }
+  }
+
+  private void passTime(TestShard shard) {
+    for (int i = 0; i < 3; i++) {
+      shard.elapse(300);
+      tick(shard);
+      tick(shard);
     }
   }
 

@@ -315,4 +315,17 @@ public final class IntentIndex {
     }
     return prepared.isEmpty() ? Long.MAX_VALUE : prepared.firstKey();
   }
+
+  /// The same for some spans: bulk transactions without intents there do not count. Intents that
+  /// they write there later lie above the closed timestamp, and so does their commit.
+  public synchronized long earliest(List<Span> spans) {
+    if (unscanned != null || bulk.isEmpty()) {
+      return earliest();
+    }
+    return byTxn.values().stream()
+        .filter(entry -> !entry.bulk || Lists.any(spans, span -> entry.spans.within(span) != null))
+        .mapToLong(entry -> entry.preparedAt)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
 }
