@@ -105,9 +105,12 @@ public final class Exporter {
         // or has given up what the next ring gives to another.
         page = ShardExportResponse.getDefaultInstance();
       }
-      if (page.getResolved()) {
+      if (page.getResolved() || page.getBlockingCount() > 0) {
+        // A large commit may keep the page waiting for longer than the GC window.
         long since = request.getSinceTimestamp();
         oldReads.paged(since == 0 ? request.getAtTimestamp() : since);
+      }
+      if (page.getResolved()) {
         return ExportResponse.newBuilder()
             .setRecords(page.getRecords())
             .setCount(page.getCount())

@@ -21,8 +21,11 @@ public final class ChangedKeys implements KeyWatch {
   private static final int PROGRESS_MILLIS = 20;
   private static final long WAIT_MILLIS = 100;
 
-  /// Beyond it only the rest of one timestamp is taken, which a transaction's size bounds.
+  /// Beyond it only the rest of one timestamp is taken.
   private static final long BYTES_MAX = 8 << 20;
+
+  /// With more than one part of so many of the heap, the watcher has to read the table again.
+  private static final int HEAP_PART = 8;
 
   private static final int KEY_OVERHEAD_BYTES = 80;
 
@@ -30,6 +33,7 @@ public final class ChangedKeys implements KeyWatch {
   private static final int FRUITLESS_MAX = 10;
 
   private final Watches watches;
+  private final long commitBytesMax;
   private final List<ByteString> prefixes;
 
   /// When each has changed last.
@@ -55,7 +59,8 @@ public final class ChangedKeys implements KeyWatch {
   @GuardedBy("this")
   private @Nullable Failure failure;
 
-  private ChangedKeys(Watches watches, List<byte[]> prefixes, long after) {
+  private ChangedKeys(Watches watches, List<byte[]> prefixes, long after, long commitBytesMax) {
+    this.commitBytesMax = commitBytesMax;
     this.watches = watches;
     this.prefixes =
         prefixes.stream()
@@ -71,13 +76,19 @@ public final class ChangedKeys implements KeyWatch {
   ///
   /// @throws HalcyonException if the router has too many watches
   public static KeyWatch after(Watches watches, List<byte[]> prefixes, long timestamp) {
-    ChangedKeys keys = new ChangedKeys(watches, prefixes, timestamp);
+    return after(
+        watches, prefixes, timestamp, BYTES_MAX + Runtime.getRuntime().maxMemory() / HEAP_PART);
+  }
+
+  static KeyWatch after(
+      Watches watches, List<byte[]> prefixes, long timestamp, long commitBytesMax) {
+    ChangedKeys keys = new ChangedKeys(watches, prefixes, timestamp, commitBytesMax);
     keys.follow();
     return keys;
   }
 
   private synchronized void follow() {
-    if (following == null && !full()) {
+    if (following == null && !full() && bytes <= commitBytesMax) {
       Following begun = new Following();
       Watch watch =
           watches.open(Watched.feed(prefixes, Cursor.after(resolved), PROGRESS_MILLIS), begun);
@@ -131,6 +142,10 @@ public final class ChangedKeys implements KeyWatch {
     resolved = Math.max(resolved, message.getResolvedTimestamp());
     fruitless = 0;
     if (full()) {
+      close();
+    } else if (bytes > commitBytesMax) {
+      failure =
+          new Failure.OutOfRange("a concurrent transaction changed too many rows to catch up with");
       close();
     }
     notifyAll();

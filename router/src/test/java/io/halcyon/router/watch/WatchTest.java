@@ -295,6 +295,17 @@ class WatchTest {
   }
 
   @Test
+  void changedKeysBeyondTheBoundFailTheWatcherInsteadOfFillingTheHeap() {
+    long start = harness.cluster.now();
+    harness.put("k".repeat(1_000), "x").body();
+
+    try (var keys = ChangedKeys.after(watches(SMALL), List.of(Harness.key("k")), start, 500)) {
+      assertThatThrownBy(() -> keys.next(Long.MAX_VALUE, () -> {}))
+          .hasMessageContaining("too many rows");
+    }
+  }
+
+  @Test
   void aTransactionThatItCannotBufferEndsItWithWhatToDo() {
     long start = harness.cluster.now();
     harness.put("large", "x".repeat(100_000)).body();

@@ -140,7 +140,7 @@ final class JobAttempt implements AutoCloseable {
       finish(rehearsal, pass);
     } catch (HalcyonException e) {
       throw e.failure() instanceof Failure.OutOfRange
-          ? new Outdated("the MVCC versions that it needed were garbage collected")
+          ? new Outdated("the changes that it needed were garbage collected, or too many")
           : e;
     } catch (SqlError e) {
       // Rows of another schema may seem wrong.

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// batch decides round trips and locks. Owned by the session's thread.
 final class SpooledRows implements AutoCloseable {
   /// More rows go to disk even if there is room: copying them would lengthen garbage collections.
-private static final int IN_MEMORY_MAX = 100_000;
+  private static final int IN_MEMORY_MAX = 100_000;
 
-private final List<OutputColumn> columns;
+  private final List<OutputColumn> columns;
   private final Spool spool;
   private final List<Integer> sizes = new ArrayList<>();
   private long count;
@@ -51,7 +51,10 @@ private final List<OutputColumn> columns;
   /// Adds rows, before the first are read.
   void add(Batch rows) {
     if (rows.size() > 0) {
-      if (count > IN_MEMORY_MAX) { var _ = spool.spill(); } spool.add(rows);
+      if (count > IN_MEMORY_MAX) {
+        var _ = spool.spill();
+      }
+      spool.add(rows);
       sizes.add(rows.size());
       count += rows.size();
     }

@@ -37,7 +37,9 @@ public final class Spool implements AutoCloseable {
 
   /// Adds at least one row; fails as {@link #fill}.
   public void add(Batch rows) {
-    if (file == null && !memory.offer(rows, 0) && !spill()) { memory.keep(rows); }
+    if (file == null && !memory.offer(rows, 0) && !spill()) {
+      memory.keep(rows);
+    }
     if (file == null) {
       kept.add(rows);
     } else {
