@@ -11,8 +11,8 @@ import org.rocksdb.RocksDB;
 ///
 /// A put or delete moves the version that it supersedes from `newest` to `history`. Costs one
 /// native call per put or delete, to read that version, unless it was used lately ({@link
-/// NewestRows}) or is known to be absent ({@link KeyGap}); everything else goes into the batch's
-/// buffer, loads too.
+/// NewestRows}) or lies in a run of keys ({@link OldVersions}); everything else goes into the
+/// batch's buffer, loads too.
 ///
 /// Used by the thread that applies; not thread-safe.
 final class EntryApplier {
@@ -21,7 +21,7 @@ final class EntryApplier {
   private final BatchBuffer batch;
   private final PendingKeys pending = new PendingKeys();
   private final NewestRows rows;
-  private final KeyGap gap;
+  private final PrefixMarks prefixes;
   private final OldVersions oldVersions;
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
@@ -44,11 +44,12 @@ final class EntryApplier {
       NewestRows rows,
       OutcomeMarks outcomes,
       AttemptMarks attempts,
+      PrefixMarks prefixes,
       BatchBuffer batch,
       EntryReader anyEntry) {
     this.rows = rows;
-    this.gap = new KeyGap(database);
-    this.oldVersions = new OldVersions(rows, database.readPool());
+    this.prefixes = prefixes;
+    this.oldVersions = new OldVersions(rows, database);
     this.outcomes = outcomes;
     this.attempts = attempts;
     this.batch = batch;
@@ -68,7 +69,6 @@ final class EntryApplier {
     this.maxTimestamp = maxTimestamp;
     buffer = entry.buffer();
     pending.reset(buffer, entry.count());
-    gap.reset(buffer);
     oldVersions.reset(entry);
     while (entry.next()) {
       switch (entry.kind()) {
@@ -104,10 +104,8 @@ final class EntryApplier {
     int keyLength = entry.keyLength();
     next.set(ts, entry.expiresAtMillis(), buffer, entry.valueOffset(), entry.valueLength());
     int at = pending.find(keyOffset, keyLength);
-    boolean inGap = at == PendingKeys.ABSENT && gap.contains(keyOffset, keyLength);
-    boolean present = !inGap && findOld(at);
-    // An absent key that was written after this has been deleted since.
-    if (at == PendingKeys.ABSENT && ts <= (present ? old.timestamp() : maxDeletion)) {
+    boolean present = findOld(at);
+    if (at == PendingKeys.ABSENT && (present ? ts <= old.timestamp() : mayBeDeletedAfter(ts))) {
       if (outOfOrder.put(entry.key(), next, present, old, maxTimestamp)) {
         pending.setOutOfOrder(pending.add(keyOffset, keyLength));
         return;
@@ -119,7 +117,7 @@ final class EntryApplier {
       batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
     }
     batch.putNewest(buffer, keyOffset, keyLength, next);
-    if (inGap) {
+    if (at == PendingKeys.ABSENT && oldVersions.wasSequential()) {
       // Rows that come by the thousand would push out those that are in use.
       rows.forget(buffer, keyOffset, keyLength);
     } else {
@@ -130,6 +128,12 @@ final class EntryApplier {
     }
     int position = at == PendingKeys.ABSENT ? pending.add(keyOffset, keyLength) : at;
     pending.setPut(position, ts, next.expiresAtMillis(), entry.valueOffset(), entry.valueLength());
+  }
+
+  /// Returns false if the effect's key, which is absent, has no version above `ts`.
+  private boolean mayBeDeletedAfter(long ts) {
+    return ts < maxDeletion
+        && ts < prefixes.lastWrite(buffer, entry.keyOffset(), entry.keyLength());
   }
 
   /// What is loaded supersedes nothing, so there is nothing to look for.
@@ -191,7 +195,6 @@ final class EntryApplier {
       return true;
     }
     int length = read();
-    gap.lookedFor(entry.keyOffset(), entry.keyLength(), length != RocksDB.NOT_FOUND);
     if (length == RocksDB.NOT_FOUND) {
       return false;
     }

@@ -7,13 +7,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
-/// Reads the versions that an entry's writes supersede. At the first one that is not in memory it
-/// prefetches the following ones in parallel, so that the entry does not wait for the disk once for
-/// each key.
+/// Reads the versions that an entry's writes supersede, without waiting for the disk once for each
+/// key. A run of ascending keys is read by a {@link SequentialLookup}. Elsewhere, the first key
+/// that is not in memory has the following ones prefetched in parallel.
 ///
 /// Used by the thread that applies; the store does not change while it builds a batch.
 final class OldVersions {
   private static final int PREFETCH_KEYS = 1024;
+
+  /// A seek costs about as much as ten gets, and may be in vain.
+  static final int RUN_KEYS_MIN = 32;
+
   private static final int PARALLEL_MAX = 16;
 
   /// A larger record is not kept, but read again from the block cache.
@@ -22,7 +26,7 @@ final class OldVersions {
   private static final byte[] ABSENT = {};
 
   private final NewestRows rows;
-  private final ReadPool pool;
+  private final Database database;
 
   // The entry's written keys, as slices of its buffer, by ascending offset.
   private byte[] buffer = {};
@@ -34,9 +38,14 @@ final class OldVersions {
   private byte[] @Nullable [] prefetched = new byte[0][];
   private int first;
 
-  OldVersions(NewestRows rows, ReadPool pool) {
+  // The keys before these were considered for a sequential lookup, and read by one.
+  private int runEnd;
+  private int sequentialEnd;
+  private boolean sequential;
+
+  OldVersions(NewestRows rows, Database database) {
     this.rows = rows;
-    this.pool = pool;
+    this.database = database;
   }
 
   /// Begins with an entry, and leaves it rewound.
@@ -48,6 +57,8 @@ final class OldVersions {
     }
     count = 0;
     first = 0;
+    runEnd = 0;
+    sequentialEnd = 0;
     prefetched = new byte[0][];
     entry.rewind();
     while (entry.next()) {
@@ -63,6 +74,10 @@ final class OldVersions {
   /// As {@link NewestRows#beforeWrite}; keys are asked for in the entry's order.
   int read(int keyOffset, byte[] target) {
     int index = Arrays.binarySearch(offsets, 0, count, keyOffset);
+    if (index >= runEnd && index >= first + prefetched.length) {
+      readRun(index);
+    }
+    sequential = index < sequentialEnd;
     if (index >= first + prefetched.length) {
       try {
         return ReadScope.cacheOnly(() -> stored(index, target));
@@ -78,6 +93,58 @@ final class OldVersions {
     return record.length == 0 ? RocksDB.NOT_FOUND : record.length;
   }
 
+  /// Returns whether the last key was read by a sequential lookup.
+  boolean wasSequential() {
+    return sequential;
+  }
+
+  private void readRun(int from) {
+    runEnd = from + 1;
+    while (runEnd < count && runEnd - from < PREFETCH_KEYS && ascendsAt(runEnd)) {
+      runEnd++;
+    }
+    if (runEnd - from < RUN_KEYS_MIN) {
+      return;
+    }
+    first = from;
+    prefetched = new byte[runEnd - from][];
+    byte[] scratch = new byte[RECORD_BYTES_MAX];
+    int index = from;
+    try (var lookup = new SequentialLookup(database, key(from), key(runEnd - 1))) {
+      for (; index < runEnd; index++) {
+        SequentialLookup.Result result = lookup.find(buffer, offsets[index], lengths[index]);
+        if (result == SequentialLookup.Result.UNKNOWN) {
+          // Short writes in the same entry may have come before a dense run.
+          runEnd = Math.min(runEnd, Math.max(index, from + RUN_KEYS_MIN));
+          break;
+        }
+        boolean found = result == SequentialLookup.Result.FOUND;
+        keep(index, scratch, found ? lookup.record(scratch) : RocksDB.NOT_FOUND);
+      }
+    }
+    prefetched = Arrays.copyOf(prefetched, index - from);
+    sequentialEnd = index;
+  }
+
+  private boolean ascendsAt(int index) {
+    int before = offsets[index - 1];
+    int at = offsets[index];
+    return Arrays.compareUnsigned(
+            buffer, before, before + lengths[index - 1], buffer, at, at + lengths[index])
+        < 0;
+  }
+
+  private byte[] key(int index) {
+    return Arrays.copyOfRange(buffer, offsets[index], offsets[index] + lengths[index]);
+  }
+
+  private void keep(int index, byte[] scratch, int length) {
+    if (length <= scratch.length) {
+      prefetched[index - first] =
+          length == RocksDB.NOT_FOUND ? ABSENT : Arrays.copyOf(scratch, length);
+    }
+  }
+
   private int stored(int index, byte[] target) {
     return rows.beforeWrite(buffer, offsets[index], lengths[index], target);
   }
@@ -88,16 +155,15 @@ final class OldVersions {
     int parts = Math.min(PARALLEL_MAX, keys);
     first = from;
     prefetched = new byte[keys][];
-    pool.runAll(
-        parts,
-        part -> {
-          byte[] scratch = new byte[RECORD_BYTES_MAX];
-          for (int i = part * keys / parts; i < (part + 1) * keys / parts; i++) {
-            int length = stored(from + i, scratch);
-            if (length <= scratch.length) {
-              prefetched[i] = length == RocksDB.NOT_FOUND ? ABSENT : Arrays.copyOf(scratch, length);
-            }
-          }
-        });
+    database
+        .readPool()
+        .runAll(
+            parts,
+            part -> {
+              byte[] scratch = new byte[RECORD_BYTES_MAX];
+              for (int i = part * keys / parts; i < (part + 1) * keys / parts; i++) {
+                keep(from + i, scratch, stored(from + i, scratch));
+              }
+            });
   }
 }

@@ -57,6 +57,13 @@ final class PrefixMarks {
         : Math.max(general, marks.get(slot(start, 0)));
   }
 
+  /// Returns a bound on the timestamps of all versions and deletions of a key.
+  long lastWrite(byte[] buffer, int offset, int length) {
+    return length < PREFIX_BYTES
+        ? Long.MAX_VALUE
+        : Math.max(general, marks.get(slot(buffer, offset)));
+  }
+
   private static int slot(byte[] buffer, int offset) {
     return Hashes.of(buffer, offset, PREFIX_BYTES) & (SLOTS - 1);
   }

@@ -217,7 +217,7 @@ final class StoreWriter {
   @GuardedBy("lock")
   private EntryApplier applier(EntryReader entry) {
     if (applier == null) {
-      applier = new EntryApplier(database, rows, outcomes, attempts, batch, entry);
+      applier = new EntryApplier(database, rows, outcomes, attempts, prefixes, batch, entry);
     }
     return applier;
   }

@@ -34,9 +34,11 @@ class ReadScopeTest {
     db.close();
   }
 
+  /// In descending order, so that no sequential lookup takes the prefetch's place.
   private void putAll(long timestamp, String prefix) {
     db.apply(entry ->
         IntStream.range(0, KEYS)
+            .map(i -> KEYS - 1 - i)
             .forEach(i -> StoreFixture.put(entry, key(i), timestamp, prefix + i)));
   }
 

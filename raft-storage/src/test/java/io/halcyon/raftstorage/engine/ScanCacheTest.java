@@ -84,7 +84,7 @@ class ScanCacheTest {
     walk(20);
 
     db.apply(entry -> {
-      for (int row = 0; row < 2 * KeyGap.ABSENT_BEFORE_SEEK; row++) {
+      for (int row = 0; row < 2 * OldVersions.RUN_KEYS_MIN; row++) {
         StoreFixture.put(entry, "j%05d".formatted(row), 21, "before the range");
       }
       StoreFixture.put(entry, "k0", 21, "before its first row");
@@ -241,7 +241,7 @@ class ScanCacheTest {
   private void writeRun(Random random, String near, long ts) {
     boolean atStart = random.nextBoolean();
     List<String> keys = new ArrayList<>();
-    for (int row = 0; row < 2 * KeyGap.ABSENT_BEFORE_SEEK; row++) {
+    for (int row = 0; row < 2 * OldVersions.RUN_KEYS_MIN; row++) {
       keys.add("%s-%05d-%03d".formatted(atStart ? "j" : near, ts, row));
     }
     keys.add("%s-%05d~".formatted(atStart ? "k" : near, 99_999 - ts));

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// New keys that come in order are not looked for, and no old version is missed for that.
-class KeyGapTest {
+/// Ascending keys are not read one by one, and no old version is missed for that.
+class SequentialLookupTest {
   private static final int KEYS = 2_000;
 
   @TempDir Path directory;
@@ -42,13 +42,54 @@ class KeyGapTest {
 
       put(fixture, 0, KEYS, 2);
 
-      assertThat(fixture.environment.rows().misses() - before).isEqualTo(KeyGap.ABSENT_BEFORE_SEEK);
+      assertThat(fixture.environment.rows().misses() - before).isZero();
+    }
+  }
+
+  @Test
+  void ascendingStoredKeysAreReadByFewIterators() {
+    try (StoreFixture fixture = new StoreFixture(directory)) {
+      put(fixture, 0, KEYS, 1);
+      long misses = fixture.environment.rows().misses();
+      long reads = fixture.environment.blockingReads();
+
+      put(fixture, 0, KEYS, 2);
+
+      assertThat(fixture.environment.rows().misses()).isEqualTo(misses);
+      assertThat(fixture.environment.blockingReads() - reads).isEqualTo(2);
+      assertThat(fixture.read(key(KEYS - 1), 1)).isEqualTo("at1");
+    }
+  }
+
+  @Test
+  void newKeysSearchNoHistoryAfterADeletionInAnotherIndex() {
+    try (StoreFixture fixture = new StoreFixture(directory)) {
+      fixture.apply(entry -> entry.delete(StoreFixture.bytes("another index/1"), 9));
+      long reads = fixture.environment.blockingReads();
+
+      fixture.put("the written index/1", 5, "late");
+
+      assertThat(fixture.environment.blockingReads()).isEqualTo(reads);
+    }
+  }
+
+  @Test
+  void aLateWriteStaysBelowALaterDeletionOfItsKey() {
+    String key = "the written index/1";
+    try (StoreFixture fixture = new StoreFixture(directory)) {
+      fixture.put(key, 1, "first");
+      fixture.apply(entry -> entry.delete(StoreFixture.bytes(key), 6));
+
+      fixture.put(key, 5, "late");
+
+      assertThat(fixture.read(key, 5)).isEqualTo("late");
+      assertThat(fixture.newest(key)).isNull();
     }
   }
 
   @Test
   void aKeyBehindManyDeletedOnesKeepsItsHistory() {
-    int last = 4 * KeyGap.DELETED_MAX;
+    int last = 4 * SequentialLookup.TOMBSTONES_MAX;
     try (StoreFixture fixture = new StoreFixture(directory)) {
       put(fixture, 0, last + 1, 1);
       fixture.apply(entry -> {
