@@ -119,6 +119,13 @@ class RecordedFormatIT {
       CREATE FUNCTION aged() RETURNS text LANGUAGE sql AS 'SELECT age(current_date)::text'
       """;
 
+  /// Stored inside the role below level 12, and converted to rows when the role next changes.
+  private static final String GRANTS_BEFORE_LEVEL_TWELVE =
+      """
+      CREATE ROLE porter; CREATE TABLE doors (n int); CREATE TABLE rooms (n int);
+      ALTER TABLE doors OWNER TO porter; GRANT SELECT, DELETE ON rooms TO porter
+      """;
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -136,7 +143,8 @@ class RecordedFormatIT {
         Levels.VIEW_TRIGGERS,
         Levels.RANGES,
         Levels.OWNERS_PRIVILEGES,
-        Levels.ROW_LOCK_MODES
+        Levels.ROW_LOCK_MODES,
+        Levels.FAULT_ISOLATION
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -198,8 +206,15 @@ class RecordedFormatIT {
       }
       if (level < Levels.ROW_LOCK_MODES) {
         refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
+      }
+      if (level < Levels.FAULT_ISOLATION) {
+        sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        writeLevelTwelve(sql);
+      }
+      readLevelTwelve(sql);
+      if (level < Levels.ROW_LOCK_MODES) {
         writeLevelEleven(sql);
         writeLease(cluster.client());
       }
@@ -249,6 +264,24 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void writeLevelTwelve(SqlClient sql) {
+    sql.update("GRANT INSERT ON rooms TO porter; REVOKE DELETE ON rooms FROM porter");
+    sql.update("ALTER TABLE rooms ADD floor int; INSERT INTO rooms VALUES (1, 1), (2, 1)");
+    sql.update("ANALYZE rooms");
+  }
+
+  private static void readLevelTwelve(SqlClient sql) {
+    assertThat(
+            sql.query(
+                """
+                SELECT concat_ws(' ', tableowner, reltuples, has_table_privilege('porter', 'rooms', 'SELECT'),
+                  has_table_privilege('porter', 'rooms', 'INSERT'), has_table_privilege('porter', 'rooms', 'DELETE'))
+                FROM pg_tables, pg_class WHERE tablename = 'doors' AND relname = 'rooms'
+                """))
+        .extracting(row -> row.getString(0))
+        .containsExactly("porter 2 t t f");
   }
 
   private static void writeLevelEleven(SqlClient sql) {
@@ -456,6 +489,8 @@ class RecordedFormatIT {
     OF_LEVEL_TEN.forEach(sql::update);
     writeLevelEleven(sql);
     writeLease(client);
+    sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
+    writeLevelTwelve(sql);
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
   }
 
