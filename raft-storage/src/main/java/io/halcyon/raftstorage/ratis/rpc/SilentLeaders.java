@@ -4,6 +4,7 @@ import io.halcyon.core.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -16,7 +17,12 @@ final class SilentLeaders {
   static final int CHECKS_PER_TIMEOUT = 8;
 
   /// A little more than that timeout, after which voters grant pre-votes.
-  private static final int SILENT_CHECKS = CHECKS_PER_TIMEOUT + 2;
+  private static final long SILENT_CHECKS = CHECKS_PER_TIMEOUT + 2;
+
+  /// A voter that heard the leader later refuses the first pre-vote, so a silence is reported
+  /// again. After these, Ratis's own timer is due.
+  private static final Set<Long> REPORTED_AT =
+      Set.of(SILENT_CHECKS, SILENT_CHECKS + 3, SILENT_CHECKS + 6, SILENT_CHECKS + 9);
 
   private final Map<NodeId, AtomicLong> checksSinceAppend = new ConcurrentHashMap<>();
 
@@ -25,11 +31,11 @@ final class SilentLeaders {
     checksSinceAppend.computeIfAbsent(leader, _ -> new AtomicLong()).set(0);
   }
 
-  /// Returns the nodes that have just become silent; each silence is reported once.
+  /// Returns the nodes whose followers should ask for pre-votes now.
   List<NodeId> check() {
     List<NodeId> silent = new ArrayList<>();
     checksSinceAppend.forEach((node, checks) -> {
-      if (checks.incrementAndGet() == SILENT_CHECKS) {
+      if (REPORTED_AT.contains(checks.incrementAndGet())) {
         silent.add(node);
       }
     });
