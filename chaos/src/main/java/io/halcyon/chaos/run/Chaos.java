@@ -70,7 +70,8 @@ final class Chaos implements Disturbance {
 
   private void disturb(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
     long length = spec.traffic().length().toNanos();
-    long end = length - Math.min(length / 10, CALM_END_NANOS_MAX);
+    // The run's clock includes the setup of the workloads.
+    long end = faults.nowNanos() + length - Math.min(length / 10, CALM_END_NANOS_MAX);
     int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
     boolean available = available(probe, faults.nowNanos(), "at the start", faults);
     for (int i = 0; available && i < most; i++) {
