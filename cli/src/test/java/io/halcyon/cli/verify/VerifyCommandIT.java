@@ -95,6 +95,22 @@ class VerifyCommandIT {
   }
 
   @Test
+  void largeTransactionsAreVerified() {
+    Run run =
+        halcyon(
+            List.of(
+                "verify",
+                "--router=" + cluster.routerAddress(),
+                "--workload=bulk",
+                "--operations-max=10",
+                "--seed=4",
+                "--report=" + directory));
+
+    assertThat(run.code()).as(run.out() + run.err()).isZero();
+    assertThat(directory.resolve("bulk.jsonl")).content().contains("counter/0/given");
+  }
+
+  @Test
   void keysCanBeKeptAndPutElsewhere() {
     Run run = verify("--workload=sets", "--keep", "--prefix=scratch/");
 

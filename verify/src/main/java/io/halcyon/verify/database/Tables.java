@@ -42,6 +42,8 @@ public interface Tables {
   /// Returns the next value of the sequence.
   long next();
 
+  BulkCounter bulkCounter();
+
   /// @return whether it was done, and not refused
   boolean addTeam(long team);
 

@@ -36,6 +36,7 @@ public enum WorkloadKind {
   SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true),
   TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true),
   BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true),
+  BULK("bulk", "an update of thousands of indexed rows is atomic and is not lost", true),
   FENCING(
       "fencing", "the write of a paused lock holder is refused once it has lost the lock", true);
 
@@ -95,6 +96,7 @@ public enum WorkloadKind {
           case SEQUENCE -> new SequenceWorkload(setting);
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
           case BOOKINGS -> new BookingsWorkload(setting);
+          case BULK -> new BulkWorkload(setting);
           case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
@@ -135,7 +137,8 @@ public enum WorkloadKind {
           JOBS,
           SCANS,
           TRIGGERS,
-          BOOKINGS ->
+          BOOKINGS,
+          BULK ->
           true;
     };
   }

@@ -1,5 +1,7 @@
 package io.halcyon.verify.memory;
 
+import io.halcyon.verify.database.BulkCounter;
+import io.halcyon.verify.database.PaddedSession;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.Tables;
 import io.halcyon.verify.database.Txn;
@@ -57,6 +59,11 @@ final class MemoryTables implements Tables {
       txn.put("sequence", Long.toString(next));
       return next;
     });
+  }
+
+  @Override
+  public BulkCounter bulkCounter() {
+    return new MemoryBulkCounter(new PaddedSession(session));
   }
 
   @Override

@@ -144,6 +144,9 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.TRIGGERS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.BOOKINGS, Defect.WRITE_SKEW),
+        Arguments.of(WorkloadKind.BULK, Defect.TORN_COMMIT),
+        Arguments.of(WorkloadKind.BULK, Defect.STALE_READ),
+        Arguments.of(WorkloadKind.BULK, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
