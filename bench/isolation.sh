@@ -31,4 +31,8 @@ if needs_postgres "$@"; then
   options+=(--postgres "$("$here/peers/postgres.sh" url)")
 fi
 # The client shares the machine with the servers, so it gets a small heap and the cheap compiler.
-HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$here/../halcyon" bench isolation "${options[@]}" "$@"
+HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$here/../halcyon" bench isolation "${options[@]}" "$@" &
+client=$!
+# The client stops its servers when it is told to end.
+trap 'kill "$client" 2>/dev/null; wait "$client"' INT TERM
+wait "$client"

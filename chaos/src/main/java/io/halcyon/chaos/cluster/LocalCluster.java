@@ -46,6 +46,9 @@ public final class LocalCluster implements ClusterDriver {
   private final Commands commands;
   private final Thread endAtExit = Thread.ofPlatform().unstarted(this::end);
 
+  /// Guarded by this object, because the shutdown hook may run while servers are being started.
+  private boolean ended;
+
   /// Prepares a cluster; nothing runs yet.
   ///
   /// @throws IllegalStateException if the backend is not to be had here
@@ -177,7 +180,10 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   @Override
-  public void start(ServerId server) {
+  public synchronized void start(ServerId server) {
+    if (ended) {
+      throw new IllegalStateException("cannot start " + server + ": the cluster is closed");
+    }
     noteExit(server(server));
     server(server).start();
   }
@@ -313,7 +319,8 @@ public final class LocalCluster implements ClusterDriver {
     }
   }
 
-  private void end() {
+  private synchronized void end() {
+    ended = true;
     servers.values().forEach(LocalServer::kill);
     hosts.close();
     disks.ifPresent(OwnDisks::close);
