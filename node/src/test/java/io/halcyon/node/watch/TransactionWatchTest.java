@@ -66,7 +66,7 @@ class TransactionWatchTest extends WatchFixture {
 
   @Test
   void aBulkTransactionHoldsBackOnlyWatchesOfItsKeys() throws IOException {
-    try (TestShard shard = start(1)) {
+    try (TestShard shard = start(3)) {
       shard.elapse(1_500);
       TxnRef txn = Transactions.txn("elsewhere");
       for (int from = 0; from < 3_000; from += 1_000) {
@@ -81,6 +81,8 @@ class TransactionWatchTest extends WatchFixture {
       Answer first = shard.write(1, put("small/a", "1"));
       shard.write(1, put("large/a", "1"));
       passTime(shard);
+      assertThat(other.failure).isNull();
+      assertThat(other.resolved).isGreaterThanOrEqualTo(first.timestamp());
       assertThat(same.events).isEmpty();
       assertThat(other.events).containsExactly(event(first, "small/a=1"));
 

@@ -175,9 +175,10 @@ public final class FakeCluster {
     return shard(shard).changes.stream()
         .filter(change -> change.getTimestamp() > after)
         .filter(change ->
-            request.getPrefix()
-                ? change.getKey().startsWith(request.getKey())
-                : change.getKey().equals(request.getKey()))
+            request.getFedPrefixesList().stream().anyMatch(change.getKey()::startsWith)
+                || (request.getPrefix()
+                    ? change.getKey().startsWith(request.getKey())
+                    : change.getKey().equals(request.getKey())))
         .toList();
   }
 

@@ -295,6 +295,7 @@ class WatchTest {
   }
 
   @Test
+  @Timeout(WAIT_SECONDS)
   void changedKeysBeyondTheBoundFailTheWatcherInsteadOfFillingTheHeap() {
     long start = harness.cluster.now();
     harness.put("k".repeat(1_000), "x").body();
