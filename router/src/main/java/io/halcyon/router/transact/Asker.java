@@ -93,6 +93,11 @@ final class Asker {
     return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
   }
 
+  /// Buffers a write at once if it can; else returns false, and it has to be [asked][#ask].
+  boolean tryBuffer(Statement.Put put) {
+    return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
+  }
+
   Answer ask(Statement statement) {
     CompletableFuture<Answer> answered = new CompletableFuture<>();
     Share share = shares.get();

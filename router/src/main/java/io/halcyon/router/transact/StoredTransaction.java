@@ -63,6 +63,7 @@ final class StoredTransaction implements StorageTransaction {
   private final TransactionsConfig config;
   private final long spillBytes;
   private long unspilledBytes;
+  private boolean large;
   private long readTimestamp;
   private boolean validating;
   private final List<Check> reliedOn = new ArrayList<>();
@@ -414,7 +415,9 @@ final class StoredTransaction implements StorageTransaction {
               .formatted(length, StoredKey.VALUE_BYTES_MAX));
     }
     reserve((long) WRITE_BYTES + key.length + length);
-    expect(asker.ask(statement), Answer.Done.class);
+    if (!(large && statement instanceof Statement.Put put && asker.tryBuffer(put))) {
+      expect(asker.ask(statement), Answer.Done.class);
+    }
   }
 
   private void reserve(long bytes) {
@@ -438,6 +441,7 @@ final class StoredTransaction implements StorageTransaction {
       asker.runOnStrand(driver::spill);
     }
     unspilledBytes = 0;
+    large = true;
   }
 
   @Override

@@ -146,6 +146,15 @@ final class TransactionDriver {
     perform(statement);
   }
 
+  /// The fast path for the writes of a large transaction: see [Coordinator#tryBuffer].
+  boolean tryBuffer(Statement.Put put) {
+    if (!offloaded || gone || waiting != null || ended != null) {
+      return false;
+    }
+    saidMillis = transactions.millis();
+    return coordinator.tryBuffer(put, saidMillis);
+  }
+
   private void perform(Statement statement) {
     if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
       offload();

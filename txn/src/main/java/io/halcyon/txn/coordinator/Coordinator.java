@@ -10,6 +10,7 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import io.halcyon.txn.spill.SpillConfig;
 import io.halcyon.txn.spill.SpillStore;
@@ -119,6 +120,25 @@ public final class Coordinator {
       saidMillis = nowMillis; // who has waited for an answer was not idle
     }
     return turn.effects();
+  }
+
+  /// Buffers a write without a step, if the step would do nothing else and answer `Done`.
+  ///
+  /// @return false if nothing was done, and the write has to be said
+  public boolean tryBuffer(Statement.Put put, long nowMillis) {
+    Attempt attempt = desk.attempt();
+    Value value = put.value();
+    long bytes = Pieces.size(put.key()) + (value == null ? 0 : value.bytes().length);
+    boolean open = engaged && !aged && !desk.busy() && !desk.over() && attempt.doomed() == null;
+    boolean fits =
+        attempt.writes().count() < desk.config().writesMax()
+            && attempt.writes().bytes() + bytes <= desk.config().writeBytesMax();
+    if (!open || !fits || !attempt.admits(put)) {
+      return false;
+    }
+    saidMillis = nowMillis;
+    attempt.write(put);
+    return true;
   }
 
   /// Returns whether nothing is left to do.

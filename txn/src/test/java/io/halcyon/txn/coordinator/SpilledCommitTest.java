@@ -14,6 +14,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -172,5 +173,23 @@ class SpilledCommitTest {
     assertThat(txn.sent(Request.Commit.class)).isEqualTo(decided ? 1 : 0);
     assertThat(txn.sent(Request.Forget.class)).isZero();
     assertThat(stored()).hasSize(decided ? KEYS : 0);
+  }
+
+  @Test
+  void theFastPathBuffersOnlyWhatAStepWouldAccept() {
+    Statement.Put put = new Statement.Put(Key.of("a1"), FakeCluster.value("x"));
+    Session txn = locking(0);
+    assertThat(txn.coordinator().tryBuffer(put, 0)).isTrue();
+    assertThat(rows(txn.say(Said.get("a1")))).containsExactly("a1=x");
+
+    Value large = new Value(new byte[1 << 20], 0);
+    int accepted = 0;
+    while (txn.coordinator().tryBuffer(new Statement.Put(Key.of("b" + accepted), large), 0)) {
+      accepted++;
+    }
+
+    assertThat(accepted).isEqualTo(255);
+    txn.say(new Statement.Put(Key.of("c"), large), Answer.Failed.class);
+    assertThat(txn.coordinator().tryBuffer(put, 0)).isFalse();
   }
 }
