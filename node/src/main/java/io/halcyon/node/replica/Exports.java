@@ -29,7 +29,7 @@ import java.util.List;
 final class Exports {
   private static final int PAGE_BYTES_DEFAULT = 1 << 20;
   private static final int PAGE_BYTES_MAX = 4 << 20;
-  private static final int BLOCKING_MAX = 64;
+  static final int BLOCKING_MAX = 64;
 
   private final Replica replica;
   private final Serving serving;

@@ -20,9 +20,9 @@ import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Whoever asks has read the range at the timestamp as a transaction, here or at an earlier leader.
 /// So nothing is written there at or below it any more (C1, T1), but for intents that were laid
 /// before: as long as there are any, the answer names them, and nothing is evaluated. What is left
-/// is the same for all times, and is read without the participant.
+/// is the same for all times, and is read without the participant. The intents of an ended bulk
+/// transaction are merged in instead ({@link MergedWalk}).
 ///
 /// Calls block on the store. Thread-safe.
 final class Fragments {
@@ -90,8 +91,20 @@ final class Fragments {
     }
     requireCovered(readAt);
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
-    byte[] pageEnd = blocking.isEmpty() ? end : blocking.getFirst().toByteArray();
-    if (!blocking.isEmpty() && !followsResolution(start, pageEnd)) {
+    Function<RowVisitor, WalkEnd> walk =
+        rows -> replica.store().walk(start, end, readAt, EXAMINED_MAX, rows);
+    Span span = new Span(new Key(start), new Key(end));
+    IntentIndex index = replica.intentIndex();
+    if (!blocking.isEmpty() && index != null && index.isResolving(span)) {
+      MergedWalk merged = new MergedWalk(replica, index, span, readAt);
+      blocking =
+          merged.blocking().stream()
+              .limit(Exports.BLOCKING_MAX)
+              .map(key -> ByteString.copyFrom(key.bytes()))
+              .toList();
+      walk = merged::walk;
+    }
+    if (!blocking.isEmpty()) {
       reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
       return;
     }
@@ -101,7 +114,7 @@ final class Fragments {
             request.getFirstsCount() == 0
                 ? null
                 : Rings.tokens(request.getFirstsList(), request.getLastsList()));
-    Evaluated evaluated = evaluate(request, pageEnd, wanted, deadlineNanos);
+    Evaluated evaluated = evaluate(request, walk, wanted, deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -122,15 +135,6 @@ final class Fragments {
             });
   }
 
-  /// Returns whether the rows before the first intent are evaluated, because it is one of many that
-  /// are being resolved in key order. The scan then keeps up with the resolution.
-  private boolean followsResolution(byte[] start, byte[] firstIntent) {
-    IntentIndex index = replica.intentIndex();
-    return index != null
-        && !Arrays.equals(start, firstIntent)
-        && index.isResolving(Span.point(new Key(firstIntent)));
-  }
-
   /// Rule C1. The leader that has served the transaction's read, and each after it, has a bound
   /// that covers it; one that was deposed before may lack rows.
   private void requireCovered(long readAt) {
@@ -148,15 +152,17 @@ final class Fragments {
   private record Evaluated(byte[] answer, long shown) {}
 
   private Evaluated evaluate(
-      ShardFragmentRequest request, byte[] end, Wanted wanted, long deadlineNanos) {
+      ShardFragmentRequest request,
+      Function<RowVisitor, WalkEnd> walk,
+      Wanted wanted,
+      long deadlineNanos) {
     byte[] fragment = request.getFragment().toByteArray();
-    byte[] start = request.getStart().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
       FragmentRun run = FragmentRun.of(fragment, () -> requireBefore(deadlineNanos));
       long begun = serving.nowNanos();
       Rows rows = new Rows(run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos());
-      WalkEnd walked = replica.store().walk(start, end, readAt, EXAMINED_MAX, rows);
+      WalkEnd walked = walk.apply(rows);
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(wanted.tokens != null)
@@ -164,8 +170,6 @@ final class Fragments {
       byte[] resume = walked.resumeKey();
       if (resume != null) {
         response.setResume(ByteString.copyFrom(resume));
-      } else if (!Arrays.equals(end, request.getEnd().toByteArray())) {
-        response.setResume(ByteString.copyFrom(end));
       }
       return new Evaluated(bytes(response), walked.shown());
     } catch (SqlError e) {

@@ -10,11 +10,15 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
 import io.halcyon.node.testing.TxnAnswer;
+import io.halcyon.raftstorage.engine.Extract;
+import io.halcyon.raftstorage.engine.RowVisitor;
+import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.PageLimits;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.Verdict;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
@@ -22,7 +26,9 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +122,64 @@ class BulkTransactionTest {
     assertThat(lock.as(Response.Locked.class).rows().getFirst().version().timestamp())
         .isEqualTo(at);
     assertThat(shard.replica(1).intentStats().count()).isPositive();
+  }
+
+  @Test
+  void aPushedDownScanSeesEachRowOnceWhileTheIntentsAreResolved() {
+    shard.holdDisk();
+    resolveOneKey(1);
+    IntentIndex index = Objects.requireNonNull(shard.replica(1).intentIndex());
+    KeyCollector seen = new KeyCollector(new ArrayList<>());
+
+    for (byte[] start = TABLE.start().bytes(); start != null; ) {
+      assertThat(index.isResolving(TABLE)).isTrue();
+      MergedWalk walk =
+          new MergedWalk(shard.replica(1), index, new Span(new Key(start), TABLE.end()), at);
+      shard.finishDiskRead();
+      shard.settle();
+      start = walk.walk(seen).resumeKey();
+    }
+
+    assertThat(seen.keys()).isEqualTo(IntStream.range(0, ROWS).mapToObj(i -> key(row(i))).toList());
+  }
+
+  /// Takes batches of 100 rows, and ends a walk after every 3,000.
+  private record KeyCollector(List<Key> keys) implements RowVisitor, Extract {
+    @Override
+    public boolean wants(byte[] key, int keyLength) {
+      return true;
+    }
+
+    @Override
+    public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
+      keys.add(new Key(key));
+      return keys.size() % 100 != 0;
+    }
+
+    @Override
+    public Extract extract() {
+      return this;
+    }
+
+    @Override
+    public boolean accepts(Extract extract) {
+      return false;
+    }
+
+    @Override
+    public boolean take(Extract extract) {
+      return keys.size() % 3000 != 0;
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+
+    @Override
+    public Extract with(Extract earlier) {
+      return this;
+    }
   }
 
   @Test

@@ -198,7 +198,7 @@ public final class IntentIndex {
 
   /// Returns what a coordinator has told, followed by the verdicts on bulk transactions that settle
   /// a read at `readAt`.
-  List<Verdict> verdicts(List<Verdict> told, long readAt) {
+  synchronized List<Verdict> verdicts(List<Verdict> told, long readAt) {
     if (bulk.isEmpty()) {
       return told;
     }
