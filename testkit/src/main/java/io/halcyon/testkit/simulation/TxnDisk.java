@@ -57,7 +57,9 @@ final class TxnDisk implements ShardState {
   }
 
   /// Runs a read after a pause, and reports it after another.
-  void run(AsyncRead read, Runnable done) {
+  ///
+  /// @param slow whether it takes long enough for other transactions to come in between
+  void run(AsyncRead read, boolean slow, Runnable done) {
     boolean torn = scene.weak(TxnWeakening.READ_WITHOUT_SNAPSHOT);
     boolean staleVersions = scene.weak(TxnWeakening.STALE_PREFETCH);
     boolean staleIntents = scene.weak(TxnWeakening.STALE_INTENT_PAGE);
@@ -72,7 +74,7 @@ final class TxnDisk implements ShardState {
       inTurn = true;
       versions = state;
       intents = state;
-      pause(done);
+      pauseUntil(slow ? scheduler.now() + scheduler.between(20, 50) : 0, () -> pause(done));
     });
   }
 

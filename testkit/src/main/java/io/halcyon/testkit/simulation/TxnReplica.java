@@ -1,6 +1,7 @@
 package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.testkit.simulation.LogEntry.Payload;
 import io.halcyon.txn.cache.ReadCache;
 import io.halcyon.txn.cache.TimestampCache;
@@ -278,6 +279,15 @@ final class TxnReplica implements RaftMember.Listener {
     }
   }
 
+  private static boolean validatesCommit(Leading now) {
+    return Lists.any(
+        now.calls.values(),
+        call ->
+            call.request instanceof Request.CommitOnePhase commit
+                && !commit.writes().isEmpty()
+                && !commit.checks().isEmpty());
+  }
+
   private void readDone(@Nullable Participant asking, Input done) {
     if (leading == null || leading.participant != asking) {
       return;
@@ -304,7 +314,7 @@ final class TxnReplica implements RaftMember.Listener {
       case Effect.Read(var read) -> {
         Participant asking = now.participant;
         Objects.requireNonNull(now.disk)
-            .run(read, () -> readDone(asking, new Input.ReadDone(read)));
+            .run(read, validatesCommit(now), () -> readDone(asking, new Input.ReadDone(read)));
       }
       case Effect.Drop drop -> {
         Waiting waiting = now.calls.remove(drop.call());

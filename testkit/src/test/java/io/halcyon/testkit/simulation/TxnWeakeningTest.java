@@ -22,19 +22,14 @@ class TxnWeakeningTest {
 
   /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
   private static final long[] TELLING = {
-    1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753
+    1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753, 411
   };
 
   @ParameterizedTest
   @EnumSource(
       value = TxnWeakening.class,
       mode = Mode.EXCLUDE,
-      names = {
-        "ABANDON_WITHOUT_RECORD",
-        "STATUS_WITHOUT_BOUND",
-        "MOVE_WITHOUT_MARK",
-        "VALIDATION_WITHOUT_RESERVATION"
-      })
+      names = {"ABANDON_WITHOUT_RECORD", "STATUS_WITHOUT_BOUND", "MOVE_WITHOUT_MARK"})
   void everyClauseIsThereForAReason(TxnWeakening weakening) {
     boolean caught =
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
