@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.nio.file.Path;
@@ -236,7 +237,14 @@ public final class ShardStore implements AutoCloseable {
   ///
   /// @throws HalcyonException with `OutOfRange` if `ts` lies below the garbage horizon
   public long lastWriteAfter(byte[] key, long ts) {
-    return guarded(() -> points.lastWriteAfter(key, ts));
+    return guarded(() -> {
+      horizon.check(ts);
+      boolean unwritten =
+          key.length >= StoredKey.SQL_PREFIX_BYTES
+              && key[0] == StoredKey.SQL
+              && writer.lastWrite(key, RangeMerge.successor(key)) <= ts;
+      return unwritten ? 0 : points.lastWriteAfter(key, ts);
+    });
   }
 
   /// Returns one page of a range in key order.

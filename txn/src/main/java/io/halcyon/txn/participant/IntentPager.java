@@ -52,7 +52,7 @@ final class IntentPager {
 
   /// Starts the next page, unless one is under way.
   void advance(Turn turn) {
-    if (running || stalled) {
+    if (running || stalled || (index.unscanned() == null && index.resolving().isEmpty())) {
       return;
     }
     Span unscanned = index.unscanned();
