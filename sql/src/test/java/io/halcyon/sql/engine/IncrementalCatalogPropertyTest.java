@@ -17,8 +17,10 @@ import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -96,11 +98,10 @@ class IncrementalCatalogPropertyTest {
             new TemporaryTables(admin.engine.memory()),
             () -> new Patience(admin.engine.clock(), () -> false, 0));
     try {
-      Schema schema =
-          new Schema(
-              transaction,
-              ((StoredSession) admin.session).served(EngineRunner.CONTEXT, transaction),
-              storage);
+      SessionContext session =
+          ((StoredSession) admin.session).served(EngineRunner.CONTEXT, transaction);
+      transaction.changes().statement(Executor.contextWithoutTables(session));
+      Schema schema = new Schema(transaction, session, storage);
       return succeeds(() -> schema.run(Parser.parse(sql).getFirst(), true))
               && !FullScans.differences(admin.engine.catalog(), transaction.snapshot()).isEmpty()
           ? transaction.snapshot()
