@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,8 +14,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Finds the objects that may depend on others without scanning the catalog. Results are supersets,
-/// by id: callers apply their own exact test.
-public record Dependents(CatalogSnapshot catalog) {
+/// by id: callers apply their own exact test. Not thread-safe.
+public final class Dependents {
+  private final CatalogSnapshot catalog;
+  // Of the objects that have too many words for the index, by id.
+  private final Map<Integer, Set<String>> words = new HashMap<>();
+
+  public Dependents(CatalogSnapshot catalog) {
+    this.catalog = catalog;
+  }
+
   /// Returns the objects that are in an object or refer to it by id, by a foreign key or, if it is
   /// a type or a function, by name.
   public List<Descriptor> of(Descriptor object) {
@@ -61,7 +70,7 @@ public record Dependents(CatalogSnapshot catalog) {
     found.addAll(
         Lists.filter(
             catalog.lookUp(Lookup.TEXT_WORD, Lookup.hash(database, Lookup.MANY_WORDS)),
-            each -> Words.in(each).contains(word)));
+            each -> words.computeIfAbsent(each.id(), _ -> Words.in(each)).contains(word)));
     return found;
   }
 }
