@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which tables a change of the catalog concerns: a transaction that has used one of them by the
@@ -83,12 +84,69 @@ public final class Concerned {
           // It is gone.
         }
         case TableDescriptor _, DatabaseDescriptor _ -> reached.add(id);
-        // A view or a schema leads to tables.
-        case Descriptor other -> databases.add(after.databaseOf(other));
+        case ViewDescriptor view -> {
+          List<Descriptor> sources = sources(view, after);
+          sources.forEach(source -> reached.add(source.id()));
+          if (!keepsAccess(now, id, after)
+              && !sources.stream().allMatch(source -> usesOnlyRelations(source, after))) {
+            databases.add(after.databaseOf(view));
+          }
+        }
+        // What these do depends on their owner.
+        case FunctionDescriptor function when function.definer() || function.overloads() ->
+            databases.add(after.databaseOf(function));
+        // A statement on any table may use a schema, sequence, type or function.
+        case Descriptor other -> {
+          if (!keepsAccess(now, id, after)) {
+            databases.add(after.databaseOf(other));
+          }
+        }
       }
     }
     databases.forEach(database -> reached.addAll(ids(after.in(database))));
     return reached;
+  }
+
+  /// Returns whether a role and its members may do everything with an object without a grant of
+  /// their own, as after `OWNER TO` in a dump.
+  private static boolean keepsAccess(RoleDescriptor role, int object, CatalogSnapshot catalog) {
+    if (role.is(RoleDescriptor.Attribute.SUPERUSER)) {
+      return !Lists.any(catalog.roles(), member -> member.memberOf().contains(role.id()));
+    }
+    RoleDescriptor owner = catalog.owner(object);
+    return role.memberOf().contains(owner.id())
+        && !role.is(RoleDescriptor.Attribute.NO_INHERIT)
+        && owner.owns().contains(object)
+        && owner.forgoneOn(object).isEmpty();
+  }
+
+  /// Returns a view and the relations that it reads, directly or through other views.
+  private static List<Descriptor> sources(ViewDescriptor view, CatalogSnapshot catalog) {
+    List<Descriptor> found = new ArrayList<>(List.of(view));
+    Set<Integer> seen = new HashSet<>(Set.of(view.id()));
+    for (int i = 0; i < found.size(); i++) {
+      if (found.get(i) instanceof ViewDescriptor each) {
+        each.uses().stream()
+            .filter(seen::add)
+            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  /// Returns whether a relation is a table, or a view that has no effect but on the relations it
+  /// names.
+  private static boolean usesOnlyRelations(Descriptor relation, CatalogSnapshot catalog) {
+    return relation instanceof TableDescriptor
+        || (relation instanceof ViewDescriptor view
+            && !view.uses().isEmpty()
+            && view.triggers().isEmpty()
+            && catalog
+                .in(catalog.databaseOf(view))
+                .routines()
+                .calledIn(Dependencies.texts(view))
+                .isEmpty());
   }
 
   private static List<Integer> ids(CatalogSnapshot catalog) {

@@ -24,6 +24,18 @@ class ConcernedTest {
     sql.run("create view v as select * from a");
     sql.run("create user alice");
     sql.run("grant select on a, b, v to alice");
+    sql.block("create user admin superuser", "create role team superuser", "grant team to alice");
+    sql.as("admin")
+        .block(
+            "create sequence q",
+            "create sequence own",
+            "create sequence inherited",
+            "create function f() returns int return 1",
+            "create function definer() returns int security definer return 1",
+            "create view called as select f() from a",
+            "grant all on q, called to alice",
+            "alter sequence own owner to alice",
+            "alter sequence inherited owner to team");
   }
 
   @ParameterizedTest
@@ -45,7 +57,16 @@ class ConcernedTest {
           alter type mood add value 'tired'          | a
           alter domain age add check (value >= 0)    | b
           revoke select on b from alice              | b
-          revoke select on v from alice              | a b child
+          revoke select on v from alice              | a
+          revoke select on called from alice         | a b child
+          revoke usage on sequence q from alice      | a b child
+          alter sequence q owner to alice            |
+          alter function f owner to alice            |
+          alter view called owner to alice           | a
+          alter function definer owner to alice      | a b child
+          alter sequence own owner to team           |
+          alter sequence own owner to admin          | a b child
+          alter sequence inherited owner to admin    | a b child
           """)
   void exactlyTheConcernedTablesBecomeOthers(String change, @Nullable String tables) {
     CatalogSnapshot before = sql.engine.catalog();

@@ -36,6 +36,11 @@ class DdlCostTest {
           "create policy own on child using (id > 0)",
           "grant insert on parent to clerk",
           "revoke insert on parent from clerk",
+          "revoke select on recent from clerk",
+          "alter table parent owner to clerk",
+          "alter view recent owner to clerk",
+          "alter sequence counter owner to clerk",
+          "alter function twice owner to clerk",
           "comment on table parent is 'text'",
           "truncate parent, child",
           "create schema aside",
@@ -100,11 +105,12 @@ class DdlCostTest {
   @ParameterizedTest
   @ValueSource(strings = {"halcyon", "alice"})
   void aStatementCostsTheSameInALargerCatalog(String user) {
-    admin.block("create user alice createdb", "create role clerk");
+    admin.block("create user alice createdb", "create role clerk", "grant clerk to alice");
     admin.run("create database here owner alice");
     admin.run("create database there owner alice");
     EngineRunner here = admin.as(user).in("here");
     here.run("alter default privileges grant select on tables to clerk");
+    here.run("grant create on schema public to clerk");
     migrate(here, 0, 1);
     var _ = costs(here);
     Map<String, Cost> small = costs(here);

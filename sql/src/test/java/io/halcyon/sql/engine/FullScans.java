@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.role.Authority;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,7 +72,7 @@ final class FullScans {
     return !(after.find(old.id()) instanceof RoleDescriptor now)
         || !now.memberOf().containsAll(old.memberOf())
         || after.all().stream()
-            .filter(each -> each.id() == table.id() || !(each instanceof TableDescriptor))
+            .filter(each -> leadsTo(each, table, keepsAccess(now, each, after), after))
             .map(Descriptor::id)
             .anyMatch(id ->
                 (old.owns().contains(id) && !now.owns().contains(id))
@@ -79,6 +80,28 @@ final class FullScans {
                     || !now.privileges()
                         .getOrDefault(id, Set.of())
                         .containsAll(old.privileges().getOrDefault(id, Set.of())));
+  }
+
+  private static boolean keepsAccess(
+      RoleDescriptor role, Descriptor object, CatalogSnapshot catalog) {
+    Authority authority = Authority.of(catalog, role.name());
+    return authority.owns(object.id())
+        && catalog.owner(object.id()).forgoneOn(object.id()).isEmpty();
+  }
+
+  private static boolean leadsTo(
+      Descriptor object, TableDescriptor table, boolean keepsAccess, CatalogSnapshot catalog) {
+    return switch (object) {
+      case TableDescriptor _ -> object.id() == table.id();
+      case ViewDescriptor view ->
+          catalog.all().stream()
+              .anyMatch(each ->
+                  (view.uses().contains(each.id())
+                          || (each instanceof FunctionDescriptor function
+                              && Dependencies.calls(view, function, catalog)))
+                      && leadsTo(each, table, keepsAccess, catalog));
+      default -> !keepsAccess;
+    };
   }
 
   private static List<ForeignKeyDescriptor> keysTo(Descriptor parent, CatalogSnapshot catalog) {
