@@ -82,10 +82,25 @@ class IncrementalCatalogPropertyTest {
       for (Relation relation : relations) {
         String read =
             "select from %s.%s".formatted(after.schemaName(relation.schema()), relation.name());
-        assertThat(succeeds(() -> admin.run("explain " + read)))
-            .as("%s after %s", read, sql)
-            .isTrue();
+        assertThat(succeeds(() -> explain(read))).as("%s after %s", read, sql).isTrue();
       }
+    }
+  }
+
+  /// A view's owner may rightly lose access to its tables. It must then bind once that is restored.
+  private void explain(String query) {
+    try {
+      admin.run("explain " + query);
+    } catch (SqlError e) {
+      if (!e.sqlState().equals("42501")) {
+        throw e;
+      }
+      List<RoleDescriptor> roles =
+          Lists.filter(
+              admin.engine.catalog().roles(), role -> role.name().matches("r\\d"));
+      roles.forEach(role -> admin.run("alter role " + role.name() + " superuser"));
+      admin.run("explain " + query);
+      roles.forEach(role -> admin.run("alter role " + role.name() + " nosuperuser"));
     }
   }
 
