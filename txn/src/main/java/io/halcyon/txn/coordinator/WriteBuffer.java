@@ -212,7 +212,7 @@ final class WriteBuffer {
   }
 
   private Iterator<BufferedWrite> within(Span span, boolean reverse) {
-    if (count == 0 || !span.contains(span.start())) {
+    if (count == 0 || span.start().equals(span.end())) {
       return Collections.emptyIterator();
     }
     Key end = span.end();
