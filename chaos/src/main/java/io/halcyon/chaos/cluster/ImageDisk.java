@@ -5,15 +5,19 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 
 /// A real file system in a file beside the directory where it is mounted.
 ///
 /// It loses its power as in the kernel's own tests (fstests): it is told to shut down without
 /// writing anything, and recovers when it is mounted again. What it has handed to the device stays,
-/// so no cache of a device is lost, and no write is torn.
+/// so no cache of a device is lost, and no write is torn. Where the kernel cannot shut the file
+/// system down, as many cannot btrfs, a copy of the mounted image takes the image's place.
 final class ImageDisk implements Disk {
   private static final String BALLAST = "ballast";
   private static final long BLOCK_BYTES = 4096;
+  private static final int COPIES_MAX = 10;
 
   private final FileSystem type;
   private final Path image;
@@ -73,9 +77,11 @@ final class ImageDisk implements Disk {
 
   @Override
   public void cutPower() {
-    Shell.system("xfs_io", "-x", "-c", "shutdown", directory.toString());
-    Shell.system("umount", directory.toString());
     try {
+      if (!shutDown()) {
+        replaceImageByCopy();
+      }
+      Shell.system("umount", directory.toString());
       // Servers in namespaces have copies of every mount, which end with the directory only.
       Files.delete(directory);
       Files.createDirectory(directory);
@@ -83,6 +89,38 @@ final class ImageDisk implements Disk {
       throw new UncheckedIOException(e);
     }
     mount();
+  }
+
+  /// Returns false if the kernel cannot do it for this file system.
+  private boolean shutDown() {
+    try {
+      Shell.system("xfs_io", "-x", "-c", "shutdown", directory.toString());
+      return true;
+    } catch (IllegalStateException e) {
+      if (String.valueOf(e.getMessage()).contains("Inappropriate ioctl")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// What the unmount flushes then goes to the unlinked original. A copy counts only if no
+  /// background write began meanwhile.
+  private void replaceImageByCopy() throws IOException {
+    Path copy = image.resolveSibling(image.getFileName() + ".copy");
+    try {
+      for (int i = 0; i < COPIES_MAX; i++) {
+        FileTime written = Files.getLastModifiedTime(image);
+        Shell.system("cp", "--sparse=always", image.toString(), copy.toString());
+        if (Files.getLastModifiedTime(image).equals(written)) {
+          Files.move(copy, image, StandardCopyOption.ATOMIC_MOVE);
+          return;
+        }
+      }
+      throw new IllegalStateException(image + " changed during each of " + COPIES_MAX + " copies");
+    } finally {
+      delete(copy);
+    }
   }
 
   @Override

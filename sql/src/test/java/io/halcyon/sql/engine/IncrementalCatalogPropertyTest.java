@@ -96,8 +96,7 @@ class IncrementalCatalogPropertyTest {
         throw e;
       }
       List<RoleDescriptor> roles =
-          Lists.filter(
-              admin.engine.catalog().roles(), role -> role.name().matches("r\\d"));
+          Lists.filter(admin.engine.catalog().roles(), role -> role.name().matches("r\\d"));
       roles.forEach(role -> admin.run("alter role " + role.name() + " superuser"));
       admin.run("explain " + query);
       roles.forEach(role -> admin.run("alter role " + role.name() + " nosuperuser"));
