@@ -376,6 +376,12 @@ final class TxnReplica implements RaftMember.Listener {
     if (waiting == null) {
       return;
     }
+    if (waiting.request instanceof Request.Push
+        && reply.response() instanceof Response.Pending(long above, _, _)
+        && above > 0) {
+      // Only the log binds a later leader to this promise (C1).
+      world.oracle().covered(node, raft, now.term, above);
+    }
     long shown = scene.weak(TxnWeakening.FORGET_FLOOR) ? 0 : reply.shown();
     node.show(
         shown,
