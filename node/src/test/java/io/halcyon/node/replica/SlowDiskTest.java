@@ -173,7 +173,9 @@ class SlowDiskTest {
     shard.transact(1, new Request.Release(txn));
     finishReads();
 
-    assertThat(shard.transact(1, Transactions.lock(txn("c1"), "c1")).response())
-        .isInstanceOf(Response.Locked.class);
+    TxnAnswer next = shard.transact(1, Transactions.lock(txn("c1"), "c1"));
+    // The block cache need not have kept the row.
+    finishReads();
+    assertThat(next.response()).isInstanceOf(Response.Locked.class);
   }
 }
