@@ -130,7 +130,13 @@ final class Handovers {
     return running != null
         || stored
         || suspensions.get() > 0
-        || (host != null && !host.serves(term));
+        || (host == null ? deposed() : !host.serves(term));
+  }
+
+  /// Returns whether a successor may have taken the stored locks (rule H4). Ask after looking for
+  /// pages: its first entry is applied before it removes them.
+  private boolean deposed() {
+    return term != null && replica.store().appliedTerm() > term.term && enabled();
   }
 
   /// Does one step, in a term that is open and has no entry in flight; returns whether to go on.
@@ -162,6 +168,9 @@ final class Handovers {
         return false;
       }
       case LockHandover.Serve(LockTable locks) -> {
+        if (deposed()) {
+          return false;
+        }
         running = null;
         evaluating.begin(leader, locks);
       }

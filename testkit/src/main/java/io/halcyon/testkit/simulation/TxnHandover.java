@@ -127,7 +127,11 @@ final class TxnHandover {
           transfer();
         }
       }
-      case LockHandover.Serve serve -> serve(serve.locks());
+      case LockHandover.Serve serve -> {
+        if (replica.appliedTerm() <= term) {
+          serve(serve.locks());
+        }
+      }
     }
   }
 

@@ -64,6 +64,7 @@ final class TxnReplica implements RaftMember.Listener {
   private final TxnState state;
   private final TxnTenancy tenancy;
   private final TxnHandover handover;
+  private long appliedTerm;
   private @Nullable Leading leading;
   // The kind of request that is being evaluated, for the clauses that concern only one kind.
   private @Nullable Request evaluating;
@@ -80,12 +81,17 @@ final class TxnReplica implements RaftMember.Listener {
     node.every(scene.participants().tickMillis(), () -> step(new Input.Tick(), null));
   }
 
+  long appliedTerm() {
+    return appliedTerm;
+  }
+
   TxnState state() {
     return state;
   }
 
   @Override
   public void applied(long index, LogEntry entry, boolean effective) {
+    appliedTerm = entry.term();
     scene.oracle().applied(raft.shard(), index, entry, effective);
     if (!effective) {
       return;

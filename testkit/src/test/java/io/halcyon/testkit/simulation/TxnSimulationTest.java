@@ -127,6 +127,11 @@ class TxnSimulationTest {
   }
 
   @Test
+  void aDeposedLeaderDoesNotServeWithoutTheLocksThatItsSuccessorTook() {
+    assertThat(TxnSimulation.runHandingOver(5_300_849, Set.of(), false).violation()).isEmpty();
+  }
+
+  @Test
   void aHandoverNeitherRevivesNorDropsALock() {
     for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
       assertThat(TxnSimulation.runHandingOver(seed, Set.of(), false).violation())

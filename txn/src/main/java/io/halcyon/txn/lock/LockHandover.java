@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// change (docs/internals/two-phase-commit.md#lock-handover). One instance lasts from the end of a
 /// participant, or the start of a term, until the next participant begins or the term ends.
 ///
-/// Invariant: every stored lock has been held without interruption. The caller keeps it by three
+/// Invariant: every stored lock has been held without interruption. The caller keeps it by four
 /// rules:
 ///
 /// - H1: a leader evaluates nothing from the moment it begins to save.
 /// - H2: no leader evaluates anything until the removal of the stored pages is applied.
 /// - H3: a lock is dropped when the shard stops owning its key.
+/// - H4: no participant begins once an entry of a later term is applied.
 ///
 /// Any subset of the locks is safe to restore, because the commit of a missing one fails. So a
 /// leader may die between any two pages.
