@@ -75,8 +75,12 @@ public record Levels(int oldest, int newest) {
   /// and planned leader changes transfer row locks.
   public static final int FAULT_ISOLATION = 12;
 
+  /// From this level on shards split by checkpoint, ingest files, and evaluate updates, index
+  /// lookups and sequences.
+  public static final int SPLITS = 13;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, FAULT_ISOLATION);
+  public static final Levels BUILD = new Levels(1, SPLITS);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {
