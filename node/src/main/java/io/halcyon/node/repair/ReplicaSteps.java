@@ -72,7 +72,8 @@ public final class ReplicaSteps {
   }
 
   /// Returns whether a node says that its replica has much left to apply: as a leader it would
-  /// serve nothing until it has. False if it does not answer.
+  /// serve nothing until it has. True if it does not answer: a transfer to it would stop the shard
+  /// until it times out.
   public boolean behind(ShardId shard, NodeId node) {
     try {
       return view.node(node).stream()
@@ -80,7 +81,7 @@ public final class ReplicaSteps {
           .anyMatch(replica -> replica.getShard() == shard.value() && replica.getBehind());
     } catch (HalcyonException e) {
       log.atDebug().addKeyValue("node", node).setCause(e).log("a node does not tell how far it is");
-      return false;
+      return true;
     }
   }
 
