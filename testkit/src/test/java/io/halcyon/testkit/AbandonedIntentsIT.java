@@ -69,9 +69,10 @@ class AbandonedIntentsIT {
       cluster.stopRouter();
       cluster.node(1).kill();
       cluster.node(1).start();
+      // A new leader counts the stored intents page by page.
+      Eventually.holds("all intents are counted", () -> metric(cluster, "intents") == 2 * KEYS);
       Eventually.holds(
           "the oldest intent is shown", () -> metric(cluster, "oldest_intent_seconds") > 1);
-      assertThat(metric(cluster, "intents")).isEqualTo(2 * KEYS);
       Eventually.holds("all intents are swept", () -> metric(cluster, "intents") == 0);
 
       assertThat(metric(cluster, "oldest_intent_seconds")).isZero();
