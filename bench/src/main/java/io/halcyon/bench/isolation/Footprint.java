@@ -30,6 +30,7 @@ final class Footprint {
 
   /// Leaves the cluster idle until its logs have shrunk, or for `limit`.
   static void idleLogs(Cluster cluster, Duration limit, Report report) throws InterruptedException {
+    awaitResolution(cluster, report);
     int target =
         IDLE_MIB_PER_REPLICA * Cluster.NODES.size() * cluster.admin().topology().shards().size();
     File root = cluster.driver().directory().toFile();
@@ -46,6 +47,20 @@ final class Footprint {
         Report.Target.atMost(target),
         "%s MiB before %s s without load"
             .formatted(Report.number(before), Report.number(Waits.secondsSince(start))));
+  }
+
+  /// Shards are not idle while they resolve the last statement's intents.
+  private static void awaitResolution(Cluster cluster, Report report) throws InterruptedException {
+    long start = System.nanoTime();
+    long intents = cluster.admin().intents();
+    while (cluster.admin().intents() > 0) {
+      Waits.elapse(Duration.ofSeconds(2));
+    }
+    report.figure(
+        "resolution of the remaining intents",
+        Waits.secondsSince(start),
+        "s",
+        Report.number((double) intents) + " intents");
   }
 
   /// Unlike `Files.walk`, `File` tolerates segments that are deleted meanwhile.

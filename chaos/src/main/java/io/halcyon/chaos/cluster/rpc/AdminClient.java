@@ -77,6 +77,11 @@ public final class AdminClient implements AutoCloseable {
     call(stub -> stub.transferLeader(request));
   }
 
+  /// Returns the unresolved intents that the leaders report.
+  public long intents() {
+    return cluster().getReplicasList().stream().mapToLong(ReplicaStatus::getIntents).sum();
+  }
+
   public void drain(ServerId node) {
     var request = DrainNodeRequest.newBuilder().setNode(nodeId(node)).build();
     call(stub -> stub.drainNode(request));
