@@ -128,7 +128,8 @@ final class TxnHandover {
         }
       }
       case LockHandover.Serve serve -> {
-        if (replica.appliedTerm() <= term) {
+        if (replica.appliedTerm() <= term
+            || scene.weak(TxnWeakening.HANDOVER_RESUMED_WHEN_DEPOSED)) {
           serve(serve.locks());
         }
       }

@@ -79,6 +79,8 @@ public enum TxnWeakening {
   HANDOVER_LEAVES_PAGES,
   /// H3: a shard keeps the locks of keys that it has given up.
   HANDOVER_OF_KEYS_GIVEN_UP,
+  /// H4: a deposed leader serves again after its successor has taken the saved locks.
+  HANDOVER_RESUMED_WHEN_DEPOSED,
   /// Leadership is transferred before all locks are saved.
   HANDOVER_AFTER_TRANSFER,
   /// A commit does not verify that the locks of what it writes are still held.
