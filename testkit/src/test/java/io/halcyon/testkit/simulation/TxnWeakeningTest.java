@@ -22,7 +22,7 @@ class TxnWeakeningTest {
 
   /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
   private static final long[] TELLING = {
-    1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753, 411, 5_300_849
+    1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753, 411, 5_300_858
   };
 
   @ParameterizedTest
