@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -27,6 +28,12 @@ final class HostedRequests {
     }
     if (replica.leader() == null) {
       return replica.notLeader();
+    }
+    if (request.fencedByEpoch() && Levels.of(replica.cluster()) >= Levels.SPLITS) {
+      Failure stale = ownership.checkRange(epoch);
+      if (stale != null) {
+        return stale;
+      }
     }
     return switch (request) {
       case Request.Read read -> spans(ownership, epoch, read.spans(), Function.identity());

@@ -113,6 +113,11 @@ final class RingRouting implements Routing {
   }
 
   @Override
+  public boolean fencesByEpoch() {
+    return Levels.of(ofStep.state()) >= Levels.SPLITS;
+  }
+
+  @Override
   public long ringEpoch() {
     return ofStep.epoch();
   }

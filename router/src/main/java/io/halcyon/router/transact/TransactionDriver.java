@@ -334,8 +334,9 @@ final class TransactionDriver {
       return;
     }
     if (failure instanceof Failure.NotOwner) {
-      if (send.request() instanceof Request.Release || send.request() instanceof Request.Unlock) {
-        // Only a shard that has ended says so, and its locks with it.
+      if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
+          && !transactions.view().current().ringShards().contains(send.shard().value())) {
+        // The shard has ended, and its locks with it.
         input(new Input.Answered(send.call(), new Response.Done()));
         return;
       }

@@ -238,6 +238,11 @@ final class Attempt {
     refused.forEach(write -> bare.add(write.key()));
   }
 
+  /// Takes note that writes which were to go with the decision may get intents after all.
+  void mayLayOn(List<Write> prepared) {
+    prepared.forEach(write -> bare.remove(write.key()));
+  }
+
   /// Takes note that the spilled writes up to a key are being prepared.
   void preparesUpTo(Key last) {
     preparedBelow = last.next();

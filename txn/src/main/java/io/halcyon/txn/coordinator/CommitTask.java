@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | one phase (all on the anchor's shard) | `Ended` committed | told |
 /// | one phase | `MustMove` (it has read elsewhere, or would be too late) | prepare |
+/// | one phase or decide, after the ring has separated its writes | `NotDecided` | prepare |
 /// | prepare (all but the anchor's own shard) | `Prepared` of all, at p | refresh up to the greatest p |
 /// | prepare of spilled writes (all shards) | `Prepared` of half a batch | the next batch |
 /// | refresh | `Done` of all | decide |
@@ -125,6 +127,9 @@ final class CommitTask {
     if (local && checks.fit(anchor)) {
       List<Write> writes = pieces.isEmpty() ? List.of() : pieces.getFirst();
       onePhase(turn, txn, writes, writes.isEmpty() ? attempt.readAt() : checks.least(), List.of());
+    } else if (attempt.decisionOpen() && local && desk.routing().fencesByEpoch()) {
+      // Only reads or locks have moved. All writes go with the decision, so none gets an intent.
+      prepare(turn, txn, pieces);
     } else if (attempt.decisionOpen()) {
       // It may have committed in one phase before the keys parted: intents would write them again.
       end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
@@ -196,6 +201,10 @@ final class CommitTask {
               @Override
               public boolean again(Turn next) {
                 end.missedAnswer();
+                if (desk.routing().fencesByEpoch() && parted(txn, request)) {
+                  regroup(next, txn);
+                  return false;
+                }
                 if (request instanceof Request.Commit) {
                   return stillTogether(next, txn);
                 }
@@ -206,6 +215,38 @@ final class CommitTask {
                 // says so, wherever it is.
                 begin(next, txn);
                 return false;
+              }
+            });
+  }
+
+  /// Returns whether the ring has separated a write of a decision from its anchor.
+  private boolean parted(TxnRef txn, Request decision) {
+    ShardId anchor = desk.routing().shardOf(txn.anchor());
+    return Lists.any(
+        decision instanceof Request.CommitOnePhase whole ? whole.writes() : along,
+        write -> !desk.routing().shardOf(write.key()).equals(anchor));
+  }
+
+  /// Goes on in two phases, unless the decision was made before the keys were separated. Shards
+  /// refuse its copies from now on, so the anchor's answer is final.
+  private void regroup(Turn turn, TxnRef txn) {
+    desk.calls()
+        .send(
+            turn,
+            Calls.Scope.STATEMENT,
+            () -> desk.routing().shardOf(txn.anchor()),
+            new Request.Status(txn),
+            (next, response) -> {
+              if (response instanceof Response.Ended ended) {
+                end.conclude(next, ended);
+              } else if (response instanceof Response.TooOld) {
+                end.tooOld(next, txn);
+              } else if (response instanceof Response.NotDecided) {
+                copies = true;
+                desk.attempt().mayLayOn(along);
+                prepare(next, txn, desk.writePieces());
+              } else {
+                throw Unexpected.answer(Request.Status.class, response);
               }
             });
   }
@@ -224,11 +265,13 @@ final class CommitTask {
   }
 
   private void prepare(Turn turn, TxnRef txn, List<List<Write>> pieces) {
+    // After a regrouping some keys have intents, and only a prepare takes those into account.
+    boolean again = desk.attempt().preparing();
     desk.attempt().prepares();
     at = Math.max(at, Math.max(desk.attempt().readAt(), desk.attempt().locks().latest()));
     pieces.forEach(
         piece -> desk.attempt().lockShards().add(desk.routing().shardOf(piece.getFirst().key())));
-    along = desk.alongWithDecision(txn, pieces);
+    along = again ? List.of() : desk.alongWithDecision(txn, pieces);
     desk.attempt().laysNothingOn(along);
     List<List<Write>> prepared = new ArrayList<>(pieces);
     prepared.remove(along);

@@ -296,6 +296,7 @@ final class Desk {
       done.all(turn);
       return;
     }
+    long epoch = routing.ringEpoch();
     for (ShardId shard : attempt.lockShards()) {
       calls.send(
           turn,
@@ -304,7 +305,13 @@ final class Desk {
           new Request.Release(txn),
           (next, _) -> {
             open.remove(shard);
-            if (open.isEmpty()) {
+            if (!open.isEmpty()) {
+              return;
+            }
+            if (routing.fencesByEpoch() && routing.ringEpoch() != epoch) {
+              // Some locks may have gone to another shard first.
+              release(next, done);
+            } else {
               done.all(next);
             }
           });

@@ -31,6 +31,12 @@ public interface Routing {
     return false;
   }
 
+  /// Returns whether a shard refuses a commit, `Status` or `Release` that was routed by another
+  /// ownership than its own.
+  default boolean fencesByEpoch() {
+    return false;
+  }
+
   /// Returns the epoch of the ring by which {@link #shardOf} answers.
   default long ringEpoch() {
     return 0;

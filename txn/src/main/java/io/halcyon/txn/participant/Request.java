@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// What a coordinator asks of a shard's leader. Each may be lost, doubled, late and repeated: all
 /// are idempotent. Ownership (R1) and the lease are the shell's to check before.
 public sealed interface Request {
+  /// Returns whether a shard takes it only from a sender that knows its current ownership; see
+  /// `Routing.fencesByEpoch`.
+  default boolean fencedByEpoch() {
+    return this instanceof CommitOnePhase
+        || this instanceof Commit
+        || this instanceof Status
+        || this instanceof Release;
+  }
+
   /// Returns the greatest timestamp that it brings along, 0 if none: the clock of whoever evaluates
   /// it must have reached that.
   default long latest() {

@@ -11,7 +11,10 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.record.Write;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,6 +30,7 @@ class MovingRingTest {
   private static final Key MOVING = Key.of("m");
 
   private long version;
+  private boolean fences = true;
   private final Routing routing =
       new Routing() {
         @Override
@@ -37,6 +41,11 @@ class MovingRingTest {
         @Override
         public long ringEpoch() {
           return version;
+        }
+
+        @Override
+        public boolean fencesByEpoch() {
+          return fences;
         }
 
         @Override
@@ -99,6 +108,66 @@ class MovingRingTest {
     assertThat(shardsAsked(txn.step(new Input.Tick(), 1_000))).isEqualTo(SHARDS);
     assertThat(shardsAsked(txn.step(new Input.Said(new Statement.Rollback()), 1_000)))
         .isEqualTo(SHARDS);
+  }
+
+  private TxnRef splitUnderACommit() {
+    say(Said.put("a", "x"));
+    say(Said.put("m", "y"));
+    say(FakeCluster.commit());
+    Effect.Send commit = (Effect.Send) effects.remove();
+    version++;
+    effects.addAll(txn.step(new Input.Undelivered(commit.call()), 0));
+    return ((Request.CommitOnePhase) commit.request()).txn();
+  }
+
+  private Request asked() {
+    return ((Effect.Send) effects.element()).request();
+  }
+
+  @Test
+  void anUndecidedCommitWhoseKeysWereSeparatedGoesOnInTwoPhases() {
+    TxnRef ref = splitUnderACommit();
+    assertThat(asked()).isEqualTo(new Request.Status(ref));
+
+    answer(new Response.NotDecided());
+    assertThat(((Request.Prepare) asked()).writes()).extracting(Write::key).containsExactly(MOVING);
+    answer(new Response.Prepared(9));
+
+    assertThat(((Request.Commit) asked()).writes())
+        .extracting(Write::key)
+        .containsExactly(Key.of("a"));
+  }
+
+  @Test
+  void aDecidedOneIsNotWrittenAgain() {
+    answer(new Response.Ended(splitUnderACommit(), new TxnOutcome.Committed(9), null));
+
+    assertThat(effects)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Effect.Tell.class,
+            told -> assertThat(told.answer()).isInstanceOf(Answer.Committed.class));
+  }
+
+  @Test
+  void belowClusterVersion13ItIsAborted() {
+    fences = false;
+    TxnRef ref = splitUnderACommit();
+
+    assertThat(asked()).isEqualTo(new Request.Abort(ref, TxnOutcome.Cause.COORDINATOR));
+  }
+
+  @Test
+  void aReleaseThatASplitOvertakesReachesTheChild() {
+    say(new Statement.Lock(List.of(MOVING), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    answer(
+        new Response.Locked(5, List.of(new Row(MOVING, Version.ABSENT)), List.of(), List.of(), 7));
+    say(new Statement.Rollback());
+    version++;
+
+    answer(new Response.Done());
+
+    assertThat(shardsAsked(List.copyOf(effects))).contains(SHARDS.getLast());
   }
 
   private static List<ShardId> shardsAsked(List<Effect> effects) {
