@@ -29,6 +29,7 @@ import io.halcyon.node.system.SystemLeader;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.raftstorage.ratis.rpc.HalcyonTransport;
@@ -480,6 +481,17 @@ final class ActiveNode implements AutoCloseable {
     @Override
     public ClusterState cluster() {
       return resources.view().current();
+    }
+
+    @Override
+    public void storeReached(ShardId shard, ShardStore store, long epoch) {
+      holdings.children().reached(shard, store, epoch);
+      if (!closed
+          && cluster().getShardsList().stream()
+              .anyMatch(
+                  child -> child.getSplitEpoch() != 0 && child.getSplitFrom() == shard.value())) {
+        resources.background().execute(() -> adapt(cluster()));
+      }
     }
 
     @Override

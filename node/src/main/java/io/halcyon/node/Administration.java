@@ -113,6 +113,7 @@ final class Administration implements AdminService.Host {
         .setIntents(intents.count())
         .setOldestIntentMillis(intents.oldest().toMillis())
         .setBehind(replica.behind())
+        .setPurging(replica.tenancy().purge().unfinished())
         .setRole(status.role().name())
         .setTerm(status.term())
         .setAppliedIndex(status.appliedIndex())

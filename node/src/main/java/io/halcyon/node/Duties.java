@@ -8,6 +8,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.Stalls;
 import io.halcyon.node.movement.LoadBalancer;
+import io.halcyon.node.movement.Purger;
+import io.halcyon.node.movement.ShardSplitter;
 import io.halcyon.node.movement.TokenMover;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.repair.ReplicaSteps;
@@ -58,6 +60,7 @@ final class Duties implements AutoCloseable {
   private final Leadership leadership;
   private final Runnable balancing;
   private final Runnable placing;
+  private final Runnable splitting;
   private final TokenMover tokenMover;
   private final LoadBalancer loadBalancer;
   private @Nullable ScheduledFuture<?> renewal;
@@ -77,6 +80,10 @@ final class Duties implements AutoCloseable {
             resources.clock().physical(),
             resources.background());
     this.placing = alone(this::leadsSystem, placer::round);
+    this.splitting =
+        alone(
+            () -> leadsSystem() && resources.view().current().hasSplit(),
+            new ShardSplitter(new SystemRecords(), resources.peers())::round);
     this.tokenMover =
         new TokenMover(new SystemRecords(), resources.peers(), resources.clock().physical());
     this.loadBalancer =
@@ -134,6 +141,10 @@ final class Duties implements AutoCloseable {
       alone(Stalls.LOOK, leadership::escapeStalls);
     }
     each(PLACE, placing);
+    each(PLACE, splitting);
+    Purger purger = new Purger(node.replicas(), resources.view(), resources.clock().physical());
+    alone(PLACE, purger::needed, purger::delete);
+    alone(PLACE, purger::needed, purger::compact);
     alone(PLACE, this::leadsSystem, tokenMover::round);
     Duration loadAfter = resources.config().placement().loadAfter();
     if (loadAfter.isPositive()) {
@@ -286,6 +297,7 @@ final class Duties implements AutoCloseable {
   /// without waiting for their next turn.
   void stateChanged() {
     placing.run();
+    splitting.run();
     if (resources
         .view()
         .node(node.identity().node())

@@ -52,6 +52,7 @@ final class Holdings {
   private final RatisHost raft;
   private final ReplicaSet replicas;
   private final Surroundings around;
+  private final ChildStores children;
 
   Holdings(
       NodeId self,
@@ -64,6 +65,11 @@ final class Holdings {
     this.raft = raft;
     this.replicas = replicas;
     this.around = around;
+    this.children = new ChildStores(self, resources.directory(), resources.view());
+  }
+
+  ChildStores children() {
+    return children;
   }
 
   /// Opens what the state gives this node, as far as it is not being repaired.
@@ -73,7 +79,9 @@ final class Holdings {
 
       // One that was about to gain a replica goes on where it was stopped.
       boolean gaining = gains(shard) && resources.directory().hasHeld(id);
-      if ((hosts(shard).contains(self) || gaining) && !around.repairs().mustReplace(id)) {
+      if ((hosts(shard).contains(self) || gaining)
+          && !children.awaitsParent(shard)
+          && !around.repairs().mustReplace(id)) {
         open(id, voters(shard));
       }
     }
@@ -105,6 +113,7 @@ final class Holdings {
                   resources.directory().saveState(state);
                   openNew(state);
                   dropUnwanted(state);
+                  children.deleteUnneeded();
                 });
   }
 
@@ -117,8 +126,14 @@ final class Holdings {
           && wanted(id)
           && hosts(shard).contains(self)
           && !resources.directory().hasHeld(id)
+          && !children.awaitsParent(shard)
           && !around.repairs().mustReplace(id)) {
         open(id, hosts(shard));
+        Replica parent = shard.getSplitFrom() == 0 ? null : replicas.find(shard.getSplitFrom());
+        if (parent != null && parent.leading()) {
+          // This node has a timestamp lease already.
+          raft.campaign(id);
+        }
       }
     }
   }
@@ -203,6 +218,7 @@ final class Holdings {
     // By an older state the next start would delete the replica, whatever it has confirmed.
     resources.directory().saveState(resources.view().current());
     Path store = resources.directory().stores().resolve(shard.toString());
+    children.install(shard, store, raft);
     replica.start(listener -> raft.open(shard, hosts, store, resources.storage(), listener));
     try {
       resources.directory().markHeld(shard);

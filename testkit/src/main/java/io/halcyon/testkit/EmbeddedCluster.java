@@ -4,6 +4,10 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.node.NodeConfig;
 import io.halcyon.node.membership.MembershipConfig;
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -178,6 +182,29 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// @throws IllegalStateException while the router is stopped
   public ClusterAdmin admin() {
     return router().admin();
+  }
+
+  /// Splits a shard in two, as `halcyon admin shard split` does, and waits until both halves serve.
+  ///
+  /// @return the id of the new shard
+  /// @throws io.halcyon.core.failure.HalcyonException if the shard cannot be split now
+  /// @throws IllegalStateException if the split takes longer than the cluster may take to start
+  public int splitShard(int shard) {
+    ChangeRingResponse begun =
+        admin()
+            .changeRing(
+                ChangeRingRequest.newBuilder()
+                    .setSplitShard(SplitShard.newBuilder().setShard(shard))
+                    .build(),
+                spec.readyWithin());
+    await(
+        () -> {
+          ClusterState state = admin().cluster().getState();
+          return state.getVersion() >= begun.getStateVersion()
+              && state.getSplit().getChild() != begun.getShard();
+        },
+        spec.readyWithin());
+    return begun.getShard();
   }
 
   /// Returns the router, to look into it.

@@ -30,7 +30,7 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
 
   /// Returns whether everything is where it is wanted, and nothing left to be deleted.
   boolean settled() {
-    return !state.hasRingChange() && !state.hasTokenMove();
+    return !state.hasRingChange() && !state.hasTokenMove() && !state.hasSplit();
   }
 
   double done() {
@@ -97,7 +97,8 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
 
   @Override
   public String toString() {
-    if (settled()) {
+    if (state.hasSplit()) { return "s%d is being split into s%1$d and s%d".formatted(state.getSplit().getParent(), state.getSplit().getChild()); }
+if (settled()) {
       return "no tokens are moving between shards";
     }
     Duration eta = eta();

@@ -1,5 +1,6 @@
 package io.halcyon.cli.admin;
 
+import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.cli.admin.rpc.AdminConnection;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -38,14 +39,14 @@ import picocli.CommandLine.Spec;
 /// Changes how many shards there are, and what they own, while everything goes on.
 @Command(
     name = "shard",
-    header = "Adds and removes shards and moves data between them, online.",
+    header = "Splits, adds and removes shards and moves data between them, online.",
     description = {
       "More shards use more cores; fewer shards have less overhead when idle.",
       "Use `halcyon admin rebalance` to monitor, pause, throttle or undo these moves."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  halcyon admin shard list",
+      "  halcyon admin shard list", "  halcyon admin shard split s1",
       "  halcyon admin shard add --throttle 20MiB",
       "  halcyon admin shard remove s3",
       "  halcyon admin shard move-vnode --key user42 --to s2"
@@ -65,7 +66,8 @@ final class ShardCommand implements Runnable {
   static CommandLine line(Terminal terminal) {
     CommandLine line = new CommandLine(new ShardCommand());
     line.addSubcommand(new Listing(terminal));
-    line.addSubcommand(new Add(terminal));
+    line.addSubcommand(new Split(terminal));
+line.addSubcommand(new Add(terminal));
     line.addSubcommand(new Remove(terminal));
     line.addSubcommand(new Move(terminal));
     return line;
@@ -74,7 +76,7 @@ final class ShardCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "name what to do: list, add, remove, move-vnode");
+        spec.commandLine(), "name what to do: list, split, add, remove, move-vnode");
   }
 
   @Command(name = "list", header = "Shows each shard's share of the hash ring and its load.")
@@ -127,6 +129,15 @@ final class ShardCommand implements Runnable {
             "Maximum bytes copied per second, for instance 20MiB, not counting client writes.")
     private @Nullable String throttle;
 
+@Mixin private final Completion completion = new Completion();
+
+/// Has the change made; returns the exit code.
+int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) { if (throttle != null) { request.setBytesPerSecond(bytes(options, throttle)); }
+return completion.change(options, terminal, request); } }
+
+/// Starts a ring change and waits for it.
+static final class Completion {
+
     @Option(
         names = "--no-wait",
         description = "Return immediately; `halcyon admin rebalance status` shows the progress.")
@@ -141,9 +152,6 @@ final class ShardCommand implements Runnable {
 
     /// Has the change made; returns the exit code.
     int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) {
-      if (throttle != null) {
-        request.setBytesPerSecond(bytes(options, throttle));
-      }
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
         ChangeRingResponse begun = admin.changeRing(request.setId(Randomness.identity()).build());
@@ -209,7 +217,20 @@ final class ShardCommand implements Runnable {
     }
   }
 
-  @Command(
+  @Command(name = "split", header = "Splits a shard in two on the same nodes, without copying data.", description = "Waits until both halves serve. A split cannot be paused or undone.")
+static final class Split implements Callable<Integer> {
+@Mixin private final AdminOptions options = new AdminOptions();
+@Mixin private final Completion completion = new Completion();
+private final Terminal terminal;
+
+@Parameters(paramLabel = "SHARD", description = "For instance s1.") private String shard = "";
+
+Split(Terminal terminal) { this.terminal = terminal; }
+
+@Override public Integer call() { int id = (int) options.number(shard, 's');
+return completion.change(options, terminal, ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(id))); } }
+
+@Command(
       name = "add",
       header = "Adds a shard, which takes its share of the data evenly from the others.",
       description = "Waits for completion; interrupting the wait does not stop the move.")

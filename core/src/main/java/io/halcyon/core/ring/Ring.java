@@ -8,9 +8,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// The explicit sorted list (token → shard), with its version. Entry `i` is one virtual node and
 /// owns the tokens from its own up to the next entry's, exclusive; the last one wraps around to the
@@ -248,6 +250,23 @@ public final class Ring {
       }
     }
     return new Ring(epoch, tokens, after);
+  }
+
+  /// Returns the first tokens of a shard's vnodes, ascending.
+  public List<Long> vnodesOf(ShardId shard) {
+    return IntStream.range(0, size())
+        .filter(entry -> shards[entry] == shard.value())
+        .mapToObj(this::token)
+        .toList();
+  }
+
+  /// Returns an equivalent ring in which a shard has at least two vnodes; empty if that ring would
+  /// be too large. All vnodes stay equally wide.
+  public Optional<Ring> refinedFor(ShardId shard) {
+    if (vnodesOf(shard).size() > 1) {
+      return Optional.of(this);
+    }
+    return size() <= VNODES_MAX / 2 ? Optional.of(halved()) : Optional.empty();
   }
 
   /// Returns the same ring under another epoch.

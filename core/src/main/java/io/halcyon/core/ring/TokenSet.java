@@ -1,5 +1,6 @@
 package io.halcyon.core.ring;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -7,6 +8,8 @@ import java.util.function.IntPredicate;
 
 /// Some of the tokens: disjoint ranges in ascending order. Immutable and thread-safe.
 public final class TokenSet {
+  public static final TokenSet EMPTY = new TokenSet(new long[0], new long[0]);
+
   private final long[] firsts;
   private final long[] lasts;
 
@@ -117,5 +120,57 @@ public final class TokenSet {
   @Override
   public String toString() {
     return "TokenSet[" + firsts.length + " ranges]";
+  }
+
+  /// Returns the tokens that are not in `other`.
+  public TokenSet minus(TokenSet other) {
+    return intersection(other.complement());
+  }
+
+  /// Returns the tokens that are in either.
+  public TokenSet union(TokenSet other) {
+    return complement().minus(other).complement();
+  }
+
+  private TokenSet complement() {
+    List<long[]> gaps = new ArrayList<>();
+    long next = 0;
+    for (int i = 0; i < size(); i++) {
+      if (firsts[i] != next) {
+        gaps.add(new long[] {next, firsts[i] - 1});
+      }
+      next = lasts[i] + 1;
+    }
+    if (isEmpty() || next != 0) {
+      gaps.add(new long[] {next, -1L});
+    }
+    return of(gaps);
+  }
+
+  /// Returns its approximate share of all tokens, from 0 to 1.
+  public double fraction() {
+    double sum = 0;
+    for (int i = 0; i < size(); i++) {
+      sum += ((lasts[i] - firsts[i]) >>> 1) * 0x1p-63;
+    }
+    return sum;
+  }
+
+  /// Returns the stored form: `count (4) | (first (8) | last (8))*`.
+  public byte[] encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES * size()).putInt(size());
+    for (int i = 0; i < size(); i++) {
+      bytes.putLong(firsts[i]).putLong(lasts[i]);
+    }
+    return bytes.array();
+  }
+
+  /// Reads what {@link #encode} wrote, and advances the buffer past it.
+  public static TokenSet decode(ByteBuffer bytes) {
+    List<long[]> ranges = new ArrayList<>();
+    for (int left = bytes.getInt(); left > 0; left--) {
+      ranges.add(new long[] {bytes.getLong(), bytes.getLong()});
+    }
+    return of(ranges);
   }
 }

@@ -66,6 +66,7 @@ public final class LoadBalancer {
     return state.hasRing()
         && !state.hasRingChange()
         && !state.hasTokenMove()
+        && !state.hasSplit()
         && !TokenMoves.paused(state);
   }
 

@@ -82,7 +82,8 @@ final class MoveCalls {
         new Failure.Unavailable("no active node has a replica of shard " + shard));
   }
 
-  private static List<NodeRecord> hosts(ClusterState state, int shard) {
+  /// Returns the active nodes that have a replica of a shard.
+  static List<NodeRecord> hosts(ClusterState state, int shard) {
     return state.getShardsList().stream()
         .filter(record -> record.getId() == shard)
         .map(ShardRecord::getReplicasList)

@@ -64,6 +64,10 @@ public final class RingPlans {
   }
 
   private ClusterState planned(ClusterState state) {
+    if (state.hasSplit()) {
+      throw invalid(
+          "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
+    }
     if (request.hasUndo()) {
       return undone(state);
     }
@@ -86,6 +90,7 @@ public final class RingPlans {
           long token = ring.token(ring.entryOf(request.getMoveVnode().getToken()));
           yield changed(state, ring, ring.withMoved(Set.of(token), to, ring.epoch()), 0, 0);
         }
+        case SPLIT_SHARD -> split(state);
         case EVEN_SHARES -> changed(state, ring, ring.evened(), 0, 0);
         case UNDO, CHANGE_NOT_SET -> throw invalid("no change was specified");
       };
@@ -104,6 +109,17 @@ public final class RingPlans {
     return new HalcyonException(new Failure.Invalid(why));
   }
 
+  private ClusterState split(ClusterState state) {
+    ClusterState begun = ShardSplits.begin(state, new ShardId(request.getSplitShard().getShard()));
+    ShardId child = new ShardId(begun.getSplit().getChild());
+    answer =
+        ChangeRingResponse.newBuilder()
+            .setShard(child.value())
+            .setVnodes(ShardSplits.ringAfter(begun).vnodesOf(child).size())
+            .build();
+    return begun;
+  }
+
   private ClusterState added(ClusterState state, Ring ring) {
     List<Long> hosts = Placement.ofNewShard(state);
     if (hosts.isEmpty()) {
@@ -117,7 +133,7 @@ public final class RingPlans {
     return changed(founded, ring, ring.withShard(new ShardId(id), 1), 0, id);
   }
 
-  private static int lastShard(ClusterState state) {
+  static int lastShard(ClusterState state) {
     return Math.max(
         state.getLastShard(),
         state.getShardsList().stream().mapToInt(ShardRecord::getId).max().orElse(0));

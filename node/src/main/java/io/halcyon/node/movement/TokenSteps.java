@@ -85,6 +85,21 @@ public final class TokenSteps {
                     terms.getLocks()));
         yield MoveTokensResponse.getDefaultInstance();
       }
+      case PREPARE_SPLIT -> {
+        replica.store().flush();
+        yield MoveTokensResponse.getDefaultInstance();
+      }
+      case SPLIT -> {
+        leading(replica).tenancy().split(request.getRing(), new ShardId(request.getChild()));
+        yield MoveTokensResponse.getDefaultInstance();
+      }
+      case CONFIRM_SPLIT -> {
+        if (leading(replica).ownedEpoch() == 0) {
+          throw new HalcyonException(
+              new Failure.Unavailable("shard " + replica.shard() + " lacks its parent's data"));
+        }
+        yield MoveTokensResponse.getDefaultInstance();
+      }
       case STEP_UNSPECIFIED, UNRECOGNIZED ->
           throw new HalcyonException(new Failure.Invalid("no step of a movement"));
     };

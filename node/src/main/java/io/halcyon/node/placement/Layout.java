@@ -1,6 +1,7 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -82,7 +83,10 @@ final class Layout {
 
   /// Returns the shards whose replicas are not being changed.
   List<ShardRecord> settled() {
-    return state.getShardsList().stream().filter(Predicate.not(ShardRecord::hasMove)).toList();
+    return state.getShardsList().stream()
+        .filter(Predicate.not(ShardRecord::hasMove))
+        .filter(shard -> !ShardSplits.involves(state, shard.getId()))
+        .toList();
   }
 
   /// Returns those of them whose replicas are all on nodes that are up: of others no live one is

@@ -147,14 +147,18 @@ sealed interface Command {
   record Confirm() implements Keyless {}
 
   /// Changes what the shard owns or takes in; evaluated when nothing else is under way.
-  record Rule(Ruling ruling) implements Keyless {}
+  ///
+  /// @param locksSaved whether it is evaluated while the shard is suspended with its locks stored
+  record Rule(Ruling ruling, boolean locksSaved) implements Keyless {}
 
   /// Writes or removes records of tokens that move, as they are in another store.
   ///
   /// @param session in which the shard takes them in; null to delete what is left of tokens that
   ///   have moved away
   /// @param effects an entry with nothing but record effects
-  record Records(@Nullable Session session, TokenSet tokens, byte[] effects) implements Keyless {}
+  /// @param purge whether they remove what a split has left
+  record Records(@Nullable Session session, TokenSet tokens, byte[] effects, boolean purge)
+      implements Keyless {}
 
   /// Lets go what is remembered of requests made before a time.
   record Forget(long beforeMillis) implements Keyless {}

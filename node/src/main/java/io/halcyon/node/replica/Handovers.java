@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs {@link LockHandover}s for a replica: before a planned leader change, after an election that
@@ -43,6 +44,9 @@ final class Handovers {
     LockTable end();
 
     void begin(LeaderState leader, LockTable locks);
+
+    /// All locks are stored, and no entry is in flight.
+    void suspended(LeaderState leader);
 
     void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects);
   }
@@ -81,8 +85,13 @@ final class Handovers {
     if (!enabled() || replica.leader() == null) {
       return log.transferLeadership(target);
     }
+    return whileSuspended(() -> log.transferLeadership(target));
+  }
+
+  /// Saves the locks, runs `action`, and serves again when that has completed. Any thread.
+  <T> CompletableFuture<T> whileSuspended(Supplier<CompletableFuture<T>> action) {
     return suspend()
-        .thenComposeAsync(_ -> log.transferLeadership(target), evaluation.pool())
+        .thenComposeAsync(_ -> action.get(), evaluation.pool())
         .whenComplete((_, _) -> {
           suspensions.decrementAndGet();
           replica.proposer().kick();
@@ -165,6 +174,7 @@ final class Handovers {
       case LockHandover.Continue _ -> {}
       case LockHandover.Suspended _ -> {
         reportSaved();
+        evaluating.suspended(leader);
         return false;
       }
       case LockHandover.Serve(LockTable locks) -> {

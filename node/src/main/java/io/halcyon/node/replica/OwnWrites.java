@@ -59,14 +59,27 @@ public final class OwnWrites {
   /// @return whether they were written
   public CompletableFuture<Boolean> records(
       @Nullable Session session, TokenSet tokens, byte[] effects) {
-    return housekeeping(new Command.Records(session, tokens, effects), effects.length);
+    return housekeeping(new Command.Records(session, tokens, effects, false), effects.length);
+  }
+
+  /// See {@link Purge#remove}.
+  CompletableFuture<Boolean> purge(TokenSet tokens, byte[] effects) {
+    return housekeeping(new Command.Records(null, tokens, effects, true), effects.length);
   }
 
   /// Changes what the shard owns or takes in.
   ///
   /// @return whether it was allowed, and committed
   CompletableFuture<Boolean> rule(Ruling ruling) {
-    return housekeeping(new Command.Rule(ruling));
+    return housekeeping(new Command.Rule(ruling, false));
+  }
+
+  /// The same in an entry at which the store holds all of the shard's locks.
+  CompletableFuture<Boolean> ruleWithSavedLocks(Ruling ruling) {
+    return replica
+        .proposer()
+        .handovers()
+        .whileSuspended(() -> housekeeping(new Command.Rule(ruling, true)));
   }
 
   /// Deletes versions whose time to live has passed; call it on the leader.

@@ -76,6 +76,10 @@ final class Ownership {
     return check(storedKey, 0, storedKey.length);
   }
 
+  TokenSet tokens() {
+    return ring == null ? TokenSet.EMPTY : ring.tokensOf(shard);
+  }
+
   /// Returns whether the shard owns any of some tokens.
   boolean ownsAny(TokenSet tokens) {
     return ring != null && ring.ownsAny(shard, tokens);

@@ -75,6 +75,7 @@ final class ParticipantHost {
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents;
   private long lastCall;
+  private int proposalsInLog;
   private long usedNanos;
   private long closed;
   private long heldBytes;
@@ -212,12 +213,18 @@ final class ParticipantHost {
 
   /// The fate of an entry is known.
   void landed(List<Long> proposals, boolean applied) {
+    proposalsInLog -= proposals.size();
     for (long proposal : proposals) {
       land(proposal, applied);
     }
     if (applied) {
       step(new Input.BoundMoved());
     }
+  }
+
+  /// Returns whether a proposal is in an entry whose fate it has not been told.
+  boolean awaitsLog() {
+    return proposalsInLog > 0;
   }
 
   private void land(long proposal, boolean applied) {
@@ -381,6 +388,7 @@ final class ParticipantHost {
       entry.awaited += awaited ? 1 : 0;
       changes.write(propose.changes(), writer);
       entry.proposals.add(propose.proposal());
+      proposalsInLog++;
       latest = Math.max(latest, propose.latest());
     }
     if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
@@ -459,7 +467,8 @@ final class ParticipantHost {
   void end(Failure failure) {
     List<HostedCall> left = List.copyOf(calls.values());
     calls.clear();
-    left.forEach(call -> HostedAnswers.fail(call, uncertain(call, failure)));
+    left.forEach(
+        call -> HostedAnswers.fail(call, awaitsLog() ? uncertain(call, failure) : failure));
     housekeeping.failAll(failure);
     ready.clear();
     large.clear();

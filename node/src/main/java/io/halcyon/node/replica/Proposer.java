@@ -48,6 +48,7 @@ final class Proposer {
   private long tickNanos = Long.MAX_VALUE;
   private final AtomicBoolean ticks = new AtomicBoolean();
   private final Rulings rulings;
+  private final Rulings suspendedRulings;
   private final Handovers handovers;
   // Owned by the turn, but for what it says itself.
   private volatile @Nullable ParticipantHost host;
@@ -62,6 +63,7 @@ final class Proposer {
     this.admittance = replica.admittance();
     this.prefetches = new WritePrefetches(replica, evaluation.reads());
     this.rulings = new Rulings(replica, serving, admittance);
+    this.suspendedRulings = new Rulings(replica, serving, admittance);
     this.handovers = new Handovers(replica, serving, evaluation, new HandoverSteps());
     this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
   }
@@ -92,7 +94,8 @@ final class Proposer {
 
   /// Queues a change of what the shard owns or takes in; it is evaluated when nothing is in flight.
   void rule(PendingWrite write) {
-    rulings.add(write);
+    boolean locksSaved = write.command() instanceof Command.Rule rule && rule.locksSaved();
+    (locksSaved ? suspendedRulings : rulings).add(write);
   }
 
   /// Queues what is for the participant, which begins to evaluate if it does not yet.
@@ -177,7 +180,7 @@ final class Proposer {
     // Read first: only an entry in flight can open the term or change the ownership.
     boolean quiet = leader.inFlightCount() == 0;
     if (handovers.pending()) {
-      if (!quiet) {
+      if (!quiet || !hostSettled(leader)) {
         return false;
       }
       if (!replica.bound().ready()) {
@@ -228,6 +231,11 @@ final class Proposer {
     }
 
     @Override
+    public void suspended(LeaderState leader) {
+      var _ = suspendedRulings.comeFirst(leader, writer, Proposer.this::propose);
+    }
+
+    @Override
     public void begin(LeaderState leader, LockTable locks) {
       if (locks.size() > 0 || leader.participating()) {
         beginHost(leader, locks);
@@ -255,12 +263,7 @@ final class Proposer {
 
   /// Has the participant evaluate what there is time for; returns whether to go on.
   private boolean participate(LeaderState leader, ParticipantHost participant) {
-    InFlightEntry entry;
-    while ((entry = landed.poll()) != null) {
-      if (entry.host == participant) {
-        participant.landed(entry.proposals, entry.outcome instanceof Outcome.Applied);
-      }
-    }
+    deliverLanded(participant);
     if (ticks.compareAndSet(true, false)) {
       tickNanos = Long.MAX_VALUE;
       participant.tick();
@@ -306,6 +309,26 @@ final class Proposer {
         || !queue.isEmpty()
         || !asked.isEmpty()
         || !landed.isEmpty();
+  }
+
+  private void deliverLanded(ParticipantHost participant) {
+    InFlightEntry entry;
+    while ((entry = landed.poll()) != null) {
+      if (entry.host == participant) {
+        participant.landed(entry.proposals, entry.outcome instanceof Outcome.Applied);
+      }
+    }
+  }
+
+  /// Lets the participant answer its applied writes before a handover ends it, so that no write
+  /// becomes ambiguous. Returns false while the fate of an entry has yet to arrive.
+  private boolean hostSettled(LeaderState leader) {
+    ParticipantHost participant = host;
+    if (participant == null || !participant.serves(leader)) {
+      return true;
+    }
+    deliverLanded(participant);
+    return !participant.awaitsLog();
   }
 
   /// Hands the participant what was asked of it, as far as there is time.
@@ -426,6 +449,7 @@ final class Proposer {
     landed.clear();
     prefetches.keepOnlyOf(null);
     rulings.refuseAll(failure);
+    suspendedRulings.refuseAll(failure);
     HostedCall call;
     while ((call = asked.poll()) != null) {
       HostedAnswers.fail(call, failure);

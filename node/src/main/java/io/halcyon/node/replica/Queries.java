@@ -236,7 +236,8 @@ final class Queries {
       }
       bytes += replica.store().bytesOf(start, end);
     }
-    return CallResult.newBuilder().setShardSize(bytes).build().toByteArray();
+    long owned = Math.round(bytes * replica.tenancy().purge().ownedFraction());
+    return CallResult.newBuilder().setShardSize(owned).build().toByteArray();
   }
 
   private static void checkAnswer(int bytes) {

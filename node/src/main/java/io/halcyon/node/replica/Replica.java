@@ -53,6 +53,10 @@ public final class Replica {
       return ClusterState.getDefaultInstance();
     }
 
+    /// The store was opened, replaced or split, and holds the ownership of `epoch`. No entry is
+    /// applied during this call, which may block. If it throws, the replica stops.
+    default void storeReached(ShardId shard, ShardStore store, long epoch) {}
+
     /// The replica stopped for good.
     void failed(ShardId shard, Failure failure);
 

@@ -52,6 +52,8 @@ final class ReplicaEvents implements LogListener {
         replica.proposer().handovers().applied(entry.key(), entry.valueLength());
         replica.tenancy().applied(entry.key(), value(entry), Objects.requireNonNull(store));
         replica.hashes().applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
+      } else if (entry.kind() == EffectKind.SPLIT) {
+        listener.storeReached(replica.shard(), Objects.requireNonNull(store), replica.ownedEpoch());
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
         replica.intents().arrived();
       }
@@ -90,6 +92,13 @@ final class ReplicaEvents implements LogListener {
             : Ownership.parse(replica.shard(), record, replica.heat()));
     replica.intents().arrived();
     replica.intents().recheck(() -> holdsIntents(opened));
+    listener.storeReached(replica.shard(), opened, replica.ownedEpoch());
+  }
+
+  @Override
+  public boolean inheritsData() {
+    return replica.cluster().getShardsList().stream()
+        .anyMatch(shard -> shard.getId() == replica.shard().value() && shard.getSplitFrom() != 0);
   }
 
   @Override

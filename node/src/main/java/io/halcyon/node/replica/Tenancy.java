@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -39,11 +40,17 @@ public final class Tenancy {
 
   private final Replica replica;
   private final Serving serving;
+  private final Purge purge;
   private volatile Tenure admitted = Tenure.FIRST;
 
   Tenancy(Replica replica, Serving serving) {
     this.replica = replica;
     this.serving = serving;
+    this.purge = new Purge(replica);
+  }
+
+  public Purge purge() {
+    return purge;
   }
 
   private Tenure tenure() {
@@ -53,6 +60,7 @@ public final class Tenancy {
 
   /// Takes note of a record of the shard's metadata, as it is applied.
   void applied(byte[] name, byte[] value, ShardStore store) {
+    purge.applied(name, value);
     if (Arrays.equals(name, SESSION)) {
       ByteBuffer record = ByteBuffer.wrap(value);
       Session latest = new Session(record.getLong(), record.getInt());
@@ -68,6 +76,7 @@ public final class Tenancy {
   }
 
   void restored(ShardStore store) {
+    purge.restored(store);
     byte[] session = store.meta(SESSION);
     if (session != null) {
       applied(SESSION, session, store);
@@ -80,6 +89,9 @@ public final class Tenancy {
 
   /// Returns why records must not be written or removed, or null; asked in the proposer's turn.
   @Nullable Failure refusal(Command.Records records) {
+    if (records.purge()) {
+      return purge.covers(records.tokens()) ? null : overtaken();
+    }
     Session session = records.session();
     boolean allowed =
         session == null
@@ -102,7 +114,12 @@ public final class Tenancy {
             .own()
             .rule((_, entry) -> {
               owned[0] = replica.ownership().ownsAny(tokens);
-              return owned[0] ? null : admitting(session, entry);
+              if (owned[0]) {
+                return null;
+              }
+              // The mover clears these tokens itself, and the purge must not remove its copies.
+              purge.exclude(tokens, entry);
+              return admitting(session, entry);
             }));
     return owned[0];
   }
@@ -181,6 +198,29 @@ public final class Tenancy {
               // Last: the tokens are served from then on.
               return owning(ring, entry);
             }));
+  }
+
+  /// Splits off `child`, which owns its part of the ring, unless that has been done. The child
+  /// inherits everything through the store: ownership record, bound and saved locks.
+  public void split(RingRecord ring, ShardId child) {
+    if (replica.ownedEpoch() == 0) {
+      throw new HalcyonException(
+          new Failure.Unavailable("shard " + replica.shard() + " owns no tokens yet"));
+    }
+    if (tenure().mayOwn(ring.getEpoch())) {
+      await(
+          replica
+              .own()
+              .ruleWithSavedLocks((_, entry) -> {
+                if (tenure().mayOwn(ring.getEpoch())) {
+                  write(tenure().owning(ring.getEpoch()), entry);
+                  purge.split(Rings.parse(ring), child, entry);
+                  entry.meta(Ownership.META, ring.toByteArray());
+                  entry.split(child);
+                }
+                return null;
+              }));
+    }
   }
 
   private void await(CompletableFuture<Boolean> change) {

@@ -16,18 +16,13 @@ final class CheckpointFiles {
 
   /// Copies the store by hard links into `target`, which must not exist; RocksDB flushes first.
   static Checkpoint create(Database database, StorageEnvironment environment, Path target) {
-    try (org.rocksdb.Checkpoint checkpoint = org.rocksdb.Checkpoint.create(database.rocks())) {
-      Path parent = target.toAbsolutePath().getParent();
-      if (parent != null) {
-        Files.createDirectories(parent);
-      }
-      checkpoint.createCheckpoint(target.toString());
+    link(database, target);
+    try {
       List<Path> files = list(target);
       // Entries may have been applied since: the copy says itself what it contains (S1).
       AppliedPosition position = position(database.shard(), target, environment, false);
       return new Checkpoint(position.term(), position.index(), files);
-    } catch (RocksDBException e) {
-      throw database.failure(e);
+
     } catch (HalcyonException e) {
       // The copy's tables are hard links to those of the store.
       if (ReadErrors.isReadError(e.failure())) {
@@ -37,6 +32,21 @@ final class CheckpointFiles {
     } catch (IOException e) {
       throw new HalcyonException(
           new Failure.Internal("checkpoint " + target + ": " + e.getMessage()), e);
+    }
+  }
+
+  /// The same without reading the copy.
+  static void link(Database database, Path target) {
+    try (org.rocksdb.Checkpoint checkpoint = org.rocksdb.Checkpoint.create(database.rocks())) {
+      Path parent = target.toAbsolutePath().getParent();
+      if (parent != null) {
+        Files.createDirectories(parent);
+      }
+      checkpoint.createCheckpoint(target.toString());
+    } catch (RocksDBException e) {
+      throw database.failure(e);
+    } catch (IOException e) {
+      throw new HalcyonException(new Failure.Unavailable("checkpoint " + target + ": " + e), e);
     }
   }
 

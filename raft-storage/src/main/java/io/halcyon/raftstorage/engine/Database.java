@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -55,6 +57,9 @@ final class Database implements AutoCloseable {
   private final ReadOptions cachedReads = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
+  private final CompactRangeOptions compactions =
+      new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false);
+  private final AtomicBoolean closing = new AtomicBoolean();
 
   private Database(
       ShardId shard,
@@ -205,6 +210,17 @@ final class Database implements AutoCloseable {
     }
   }
 
+  /// Compacts all families and waits; {@link #close} cancels it.
+  void compact() {
+    try {
+      for (ColumnFamilyHandle handle : handles) {
+        rocks.compactRange(handle, null, null, compactions);
+      }
+    } catch (RocksDBException e) {
+      throw failure(e);
+    }
+  }
+
   Snapshot snapshot() {
     return rocks.getSnapshot();
   }
@@ -313,9 +329,11 @@ final class Database implements AutoCloseable {
   /// Waits for callers inside, then frees everything; harmless when repeated.
   @Override
   public void close() {
-    if (!gate.close()) {
+    if (closing.getAndSet(true)) {
       return;
     }
+    compactions.setCanceled(true);
+    gate.close();
     memtables.remove(this);
     synchronized (longSnapshots) {
       longSnapshots.forEach(this::release);
@@ -329,6 +347,7 @@ final class Database implements AutoCloseable {
     cachedReads.close();
     writes.close();
     flushes.close();
+    compactions.close();
     options.close();
   }
 }

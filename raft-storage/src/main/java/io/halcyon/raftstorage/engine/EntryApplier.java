@@ -26,6 +26,7 @@ final class EntryApplier {
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
   private final OutOfOrderWrite outOfOrder;
+  private final PurgeRanges purges;
   private final VersionSlice old = new VersionSlice();
   private final VersionSlice next = new VersionSlice();
   private byte[] record = new byte[INITIAL_RECORD_BYTES];
@@ -55,6 +56,7 @@ final class EntryApplier {
     this.batch = batch;
     this.outOfOrder = new OutOfOrderWrite(new HistoryLookup(database), batch);
     this.entry = anyEntry;
+    this.purges = new PurgeRanges(database);
   }
 
   /// Adds the records of `entry` to the batch, and leaves the entry rewound.
@@ -90,7 +92,8 @@ final class EntryApplier {
         case RECORD_PUT, RECORD_REMOVE -> moved();
         case LOAD -> load();
         case DROP -> drop();
-        case FORGET_BEFORE -> {
+        case PURGE -> purge();
+        case FORGET_BEFORE, SPLIT -> {
           // The mark is the writer's: see EntryExtremes.
         }
       }
@@ -267,6 +270,20 @@ final class EntryApplier {
     } else {
       batch.put(family, buffer, keyOffset, keyLength, entry.valueOffset(), entry.valueLength());
     }
+  }
+
+  private void purge() {
+    ColumnFamily family = MovedRecord.family(entry);
+    purges.expand(
+        entry,
+        key -> {
+          if (family == ColumnFamily.NEWEST) {
+            rows.forget(key, 0, key.length);
+          } else if (family == ColumnFamily.TXNS) {
+            attempts.deciding(key, 0, key.length, false);
+          }
+          batch.delete(family, key, 0, key.length);
+        });
   }
 
   private void remove(ColumnFamily family) {

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import io.halcyon.raftstorage.entry.EntryReader;
+import java.nio.ByteBuffer;
 
 /// The greatest numbers in an entry, which decide marks of the whole store.
 ///
@@ -8,12 +9,14 @@ import io.halcyon.raftstorage.entry.EntryReader;
 /// @param deletion of any deletion; 0 if there is none
 /// @param forgetBeforeMillis mark before which what is remembered may be dropped; 0 if there is
 ///   none
-record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis) {
+/// @param child the shard that the entry splits off; 0 if there is none
+record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis, int child) {
   /// Walks over the entry and leaves it rewound.
   static EntryExtremes of(EntryReader entry) {
     long timestamp = 0;
     long deletion = 0;
     long forgetBefore = 0;
+    int child = 0;
     entry.rewind();
     while (entry.next()) {
       switch (entry.kind()) {
@@ -25,7 +28,9 @@ record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis) {
           timestamp = Math.max(timestamp, written);
           deletion = MovedRecord.deletes(entry) ? Math.max(deletion, written) : deletion;
         }
+        case SPLIT -> child = ByteBuffer.wrap(entry.key()).getInt();
         case OUTCOME,
+            PURGE,
             META,
             INTENT_PUT,
             INTENT_REMOVE,
@@ -37,6 +42,6 @@ record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis) {
       }
     }
     entry.rewind();
-    return new EntryExtremes(Math.max(timestamp, deletion), deletion, forgetBefore);
+    return new EntryExtremes(Math.max(timestamp, deletion), deletion, forgetBefore, child);
   }
 }

@@ -17,6 +17,9 @@ final class MetaKeys {
   /// The bucket before which this replica has dropped outcomes, `bucket (4)`.
   static final byte[] OUTCOMES_DROPPED = {0, 'o'};
 
+  /// The last split entry, {@link SplitPoint}.
+  static final byte[] SPLIT = {0, 's'};
+
   private static final byte NAMED = 1;
 
   private MetaKeys() {}

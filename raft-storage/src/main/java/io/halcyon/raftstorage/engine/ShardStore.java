@@ -487,6 +487,10 @@ public final class ShardStore implements AutoCloseable {
     });
   }
 
+  public StoreSplits splits() {
+    return new StoreSplits(database, writer);
+  }
+
   public StoreStats stats() {
     return guarded(() -> StoreProperties.stats(database, writer, horizon));
   }

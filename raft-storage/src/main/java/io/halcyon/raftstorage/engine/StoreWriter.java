@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +120,10 @@ final class StoreWriter {
         applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
         if (mark > forgottenBeforeMillis) {
           batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(mark));
+        }
+        if (extremes.child() != 0) {
+          var split = new SplitPoint(database.shard(), new ShardId(extremes.child()), index);
+          batch.put(ColumnFamily.META, MetaKeys.SPLIT, split.encode());
         }
         maxTimestamp = after.maxTimestamp();
         maxDeletion = Math.max(maxDeletion, extremes.deletion());

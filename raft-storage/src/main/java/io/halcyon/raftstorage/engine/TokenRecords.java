@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class TokenRecords {
   /// In the order of the walk. Versions come before what tells when they expire.
-  private static final List<ColumnFamily> WALK =
+  static final List<ColumnFamily> WALK =
       List.of(
           ColumnFamily.HISTORY,
           ColumnFamily.NEWEST,
@@ -31,7 +31,7 @@ final class TokenRecords {
   private static final long PASSED_BYTES_MAX = 32 << 20;
 
   /// A step costs about as much as so many bytes.
-  private static final int STEP_BYTES = 128;
+  static final int STEP_BYTES = 128;
 
   private static final byte[] NONE = {};
 
@@ -87,7 +87,7 @@ final class TokenRecords {
     }
   }
 
-  private static byte[] cursor(ColumnFamily family, BoundedIterator iterator) {
+  static byte[] cursor(ColumnFamily family, BoundedIterator iterator) {
     byte[] cursor = new byte[1 + iterator.keyLength()];
     cursor[0] = family.code();
     System.arraycopy(iterator.keyBuffer(), 0, cursor, 1, iterator.keyLength());

@@ -26,9 +26,13 @@ public enum EffectKind {
   /// Writes versions of many keys that had none before.
   LOAD(13),
   /// Removes the newest versions of a range of keys that nobody reads any more.
-  DROP(14);
+  DROP(14),
+  /// Marks the store after this entry as the first state of a new shard.
+  SPLIT(20),
+  /// Removes the records of some tokens from a key range of one column family.
+  PURGE(21);
 
-  private static final EffectKind[] BY_CODE = new EffectKind[15];
+  private static final EffectKind[] BY_CODE = new EffectKind[22];
 
   static {
     for (EffectKind kind : values()) {
@@ -48,7 +52,7 @@ public enum EffectKind {
 
   /// @throws MalformedEntryException if no kind has the code
   static EffectKind of(byte code) {
-    if (code < 1 || code >= BY_CODE.length) {
+    if (code < 1 || code >= BY_CODE.length || BY_CODE[code] == null) {
       throw new MalformedEntryException("effect kind " + code + " is not known");
     }
     return BY_CODE[code];

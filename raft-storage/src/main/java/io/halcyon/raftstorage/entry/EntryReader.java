@@ -120,6 +120,8 @@ public final class EntryReader {
           TXN_REMOVE,
           REMEMBER,
           FORGET_BEFORE,
+          SPLIT,
+          PURGE,
           RECORD_PUT,
           RECORD_REMOVE,
           DROP ->
@@ -195,6 +197,8 @@ public final class EntryReader {
           TXN_PUT,
           TXN_REMOVE,
           REMEMBER,
+          SPLIT,
+          PURGE,
           RECORD_PUT,
           RECORD_REMOVE,
           DROP ->
@@ -213,8 +217,9 @@ public final class EntryReader {
         need(EntryWriter.OUTCOME_HEADER);
         place(EntryWriter.OUTCOME_HEADER, 0, (int) EntryWriter.INT.get(buffer, effect + 25));
       }
-      case META, INTENT_PUT, TXN_PUT, RECORD_PUT, DROP -> slices(EntryWriter.RECORD_HEADER, 3);
-      case INTENT_REMOVE, TXN_REMOVE, RECORD_REMOVE -> slices(EntryWriter.REMOVE_HEADER, 0);
+      case META, INTENT_PUT, TXN_PUT, RECORD_PUT, PURGE, DROP ->
+          slices(EntryWriter.RECORD_HEADER, 3);
+      case INTENT_REMOVE, TXN_REMOVE, RECORD_REMOVE, SPLIT -> slices(EntryWriter.REMOVE_HEADER, 0);
       case REMEMBER -> slices(EntryWriter.REMEMBER_HEADER, 11);
       case FORGET_BEFORE -> {
         need(EntryWriter.FORGET_BYTES);

@@ -1,8 +1,11 @@
 package io.halcyon.raftstorage.entry;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.TokenSet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -166,6 +169,20 @@ public final class EntryWriter {
     buffer[at + header] = family;
     System.arraycopy(key, 0, buffer, at + header + 1, keyLength);
     return at;
+  }
+
+  /// Makes the store after this entry the first state of the shard `child`.
+  public void split(ShardId child) {
+    remove(EffectKind.SPLIT, ByteBuffer.allocate(Integer.BYTES).putInt(child.value()).array());
+  }
+
+  /// Removes the records of `tokens` from a family, between two keys inclusive.
+  public void purge(byte family, byte[] first, byte[] last, TokenSet tokens) {
+    byte[] ranges = tokens.encode();
+    record(
+        EffectKind.PURGE,
+        ByteBuffer.allocate(1 + first.length).put(family).put(first).array(),
+        ByteBuffer.allocate(ranges.length + last.length).put(ranges).put(last).array());
   }
 
   /// Adds all effects of another entry.

@@ -18,6 +18,8 @@
 /// FORGET_BEFORE:     10 | millis (8)
 /// RECORD_PUT:        11 | key length (2) | value length (4) | family (1) | key | value
 /// RECORD_REMOVE:     12 | key length (2) | family (1) | key
+/// SPLIT:             20 | key length (2) | child shard (4)
+/// PURGE:             21 | key length (2) | length (4) | family (1) | first key | tokens | last key
 /// ```
 ///
 /// The key length of the last two counts the family.

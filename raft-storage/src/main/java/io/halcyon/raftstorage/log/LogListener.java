@@ -34,6 +34,12 @@ public interface LogListener {
   /// The leader, as far as known, or null.
   void leaderChanged(@Nullable NodeId leader, long term);
 
+  /// Returns whether the shard began with another shard's data. A replica with an empty store then
+  /// votes, but does not stand for election.
+  default boolean inheritsData() {
+    return false;
+  }
+
   /// The log was forced to disk, which took this long. Called by the thread that writes the log,
   /// for every force: it must cost next to nothing.
   default void synced(long nanos) {}

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -18,6 +19,17 @@ public final class ElectionRequests {
     return StartLeaderElectionRequestProto.newBuilder()
         .setServerRequest(header(replica, leader, heir))
         .setLeaderLastEntry(last.toProto())
+        .build();
+  }
+
+  /// Returns a replica's request for a pre-vote, with its last entry.
+  public static RequestVoteRequestProto preVote(
+      RaftServer.Division replica, RaftPeerId voter, TermIndex last) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(header(replica, replica.getId(), voter))
+        .setCandidateTerm(last.getTerm())
+        .setCandidateLastEntry(last.toProto())
+        .setPreVote(true)
         .build();
   }
 

@@ -43,6 +43,10 @@ final class LogEvents {
     listener.applied(term, index, entry);
   }
 
+  boolean inheritsData() {
+    return listener.inheritsData();
+  }
+
   void synced(long nanos) {
     listener.synced(nanos);
   }

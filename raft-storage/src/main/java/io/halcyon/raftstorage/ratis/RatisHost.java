@@ -175,6 +175,22 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
+  /// Creates an empty log for a new replica that starts from a checkpoint. {@link #open} refuses a
+  /// store without a log.
+  public void createLog(ShardId shard) throws IOException {
+    DurableFiles.createDirectories(groups.resolve(names.group(shard).getUuid().toString()));
+  }
+
+  /// Has the open replica of a group that started from a checkpoint stand for election as soon as a
+  /// majority would vote for it. Returns at once.
+  public void campaign(ShardId shard) {
+    RatisLog log = logs.get(shard);
+    RaftServer.Division division = division(shard);
+    if (log != null && division != null) {
+      new FirstElection(division, log.machine().home().durable()).start();
+    }
+  }
+
   private RaftGroupMemberId member(RaftGroupId group) {
     return RaftGroupMemberId.valueOf(server.getId(), group);
   }

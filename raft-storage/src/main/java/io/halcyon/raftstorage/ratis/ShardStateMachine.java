@@ -10,6 +10,7 @@ import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.ratis.rpc.Candidacy;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 /// example after a long pause of the process.
 ///
 /// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
-final class ShardStateMachine extends BaseStateMachine implements LogReadListener {
+final class ShardStateMachine extends BaseStateMachine implements LogReadListener, Candidacy {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
 
   private final ShardId shard;
@@ -369,6 +370,11 @@ final class ShardStateMachine extends BaseStateMachine implements LogReadListene
   }
 
   // ---- leadership
+
+  @Override
+  public boolean mayStand() {
+    return home.durable().term() != 0 || !events.inheritsData();
+  }
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {

@@ -33,6 +33,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -213,6 +214,10 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   /// entry, which Ratis counts.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    if (server.getDivision(group).getStateMachine() instanceof Candidacy own && !own.mayStand()) {
+      throw new IOException("the replica is waiting for its first snapshot");
+    }
     RequestVoteReplyProto reply =
         call(RaftCall.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
     return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -110,13 +109,7 @@ final class Succession {
 
   private void ask(
       RaftServer.Division replica, RaftPeerId voter, TermIndex last, AtomicInteger missing) {
-    var preVote =
-        RequestVoteRequestProto.newBuilder()
-            .setServerRequest(ElectionRequests.header(replica, server.getId(), voter))
-            .setCandidateTerm(last.getTerm())
-            .setCandidateLastEntry(last.toProto())
-            .setPreVote(true)
-            .build();
+    var preVote = ElectionRequests.preVote(replica, voter, last);
     try {
       if (rpc.requestVote(preVote).getServerReply().getSuccess()
           && missing.decrementAndGet() == 0) {

@@ -1,0 +1,143 @@
+package io.halcyon.node.movement;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.Epoch;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.Ring;
+import io.halcyon.node.replica.Rings;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.ShardSplit;
+import io.halcyon.rpc.release.Levels;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// How the cluster state changes as a shard splits (docs/internals/splitting.md). Pure.
+public final class ShardSplits {
+  private ShardSplits() {}
+
+  /// Returns why a shard cannot split now; empty if it can.
+  public static Optional<String> refusal(ClusterState state, ShardId parent) {
+    if (Levels.of(state) < Levels.SPLITS) {
+      return Optional.of(
+          "splitting needs cluster version " + Levels.SPLITS + "; finalize the upgrade first");
+    }
+    if (parent.equals(ShardId.SYSTEM)) {
+      return Optional.of("it is the system shard, which owns no tokens");
+    }
+    if (state.hasSplit()) {
+      return Optional.of(
+          "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
+    }
+    if (state.hasRingChange() || state.hasTokenMove()) {
+      return Optional.of("tokens are moving; wait for the move to finish, or undo it");
+    }
+    if (!state.getRing().getShardsList().contains(parent.value())) {
+      return Optional.of("it is not on the ring");
+    }
+    ShardRecord record = record(state, parent.value());
+    if (record.hasMove()) {
+      return Optional.of("one of its replicas is moving; wait for the move to finish");
+    }
+    if (2 * MoveCalls.hosts(state, parent.value()).size() <= record.getReplicasCount()) {
+      return Optional.of("it has no majority of replicas on active nodes");
+    }
+    if (Rings.parse(state.getRing()).refinedFor(parent).isEmpty()) {
+      return Optional.of("it has one virtual node, and the ring has no room for more");
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the state in which a split is recorded; {@link ShardSplitter} carries it out.
+  ///
+  /// @throws HalcyonException with `Invalid` if there is a {@link #refusal}
+  public static ClusterState begin(ClusterState state, ShardId parent) {
+    Optional<String> refused = refusal(state, parent);
+    if (refused.isPresent()) {
+      throw new HalcyonException(
+          new Failure.Invalid("shard " + parent + " cannot be split: " + refused.get()));
+    }
+    Ring ring = Rings.parse(state.getRing()).refinedFor(parent).orElseThrow();
+    List<Long> vnodes = ring.vnodesOf(parent);
+    int child = RingPlans.lastShard(state) + 1;
+    long epoch = ring.epoch().value() + 1;
+    return state.toBuilder()
+        .setRing(Rings.record(ring))
+        .setLastShard(child)
+        .addShards(
+            ShardRecord.newBuilder()
+                .setId(child)
+                .addAllReplicas(record(state, parent.value()).getReplicasList())
+                .setFounded(true)
+                .setOwnedEpoch(epoch)
+                .setSplitFrom(parent.value())
+                .setSplitEpoch(epoch))
+        .setSplit(
+            ShardSplit.newBuilder()
+                .setParent(parent.value())
+                .setChild(child)
+                .setFirstToken(vnodes.get(vnodes.size() / 2)))
+        .build();
+  }
+
+  /// Returns whether a shard is the parent or the child of the split in progress.
+  public static boolean involves(ClusterState state, int shard) {
+    return state.hasSplit()
+        && (state.getSplit().getParent() == shard || state.getSplit().getChild() == shard);
+  }
+
+  /// Returns the ring after the split in progress.
+  static Ring ringAfter(ClusterState state) {
+    ShardSplit split = state.getSplit();
+    Ring ring = Rings.parse(state.getRing());
+    Set<Long> moved =
+        ring.vnodesOf(new ShardId(split.getParent())).stream()
+            .filter(token -> Long.compareUnsigned(token, split.getFirstToken()) >= 0)
+            .collect(Collectors.toSet());
+    return ring.withMoved(
+        moved,
+        new ShardId(split.getChild()),
+        new Epoch(record(state, split.getChild()).getSplitEpoch()));
+  }
+
+  /// Returns the ownership record of both halves: {@link #ringAfter} with each run of other shards'
+  /// vnodes merged into one.
+  static RingRecord ownership(ClusterState state) {
+    Ring ring = ringAfter(state);
+    RingRecord.Builder kept = RingRecord.newBuilder().setEpoch(ring.epoch().value());
+    for (int i = 0; i < ring.size(); i++) {
+      if (i == 0
+          || involves(state, ring.shard(i).value())
+          || involves(state, ring.shard(i - 1).value())) {
+        kept.addTokens(ring.token(i)).addShards(ring.shard(i).value());
+      }
+    }
+    return kept.build();
+  }
+
+  static boolean isPublished(ClusterState state) {
+    return state.getRing().getShardsList().contains(state.getSplit().getChild());
+  }
+
+  /// Returns the state with the child on the ring; the same if `split` is over.
+  static ClusterState published(ClusterState state, ShardSplit split) {
+    return state.getSplit().equals(split)
+        ? TokenMoves.withRing(state, Rings.record(ringAfter(state)), Set.of(split.getParent()))
+        : state;
+  }
+
+  static ClusterState finished(ClusterState state, ShardSplit split) {
+    return state.getSplit().equals(split) ? state.toBuilder().clearSplit().build() : state;
+  }
+
+  private static ShardRecord record(ClusterState state, int shard) {
+    return state.getShardsList().stream()
+        .filter(each -> each.getId() == shard)
+        .findAny()
+        .orElseThrow();
+  }
+}
