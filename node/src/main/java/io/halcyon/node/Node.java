@@ -431,6 +431,9 @@ public final class Node implements AutoCloseable {
     }
     Optional<String> reason =
         view.current().getShardsList().stream()
+            // A split must not make all of its nodes unready at once.
+            .filter(shard ->
+                shard.getSplitFrom() == 0 || shard.getId() != view.current().getSplit().getChild())
             .map(shard -> new ShardId(shard.getId()))
             .filter(shard -> view.hosts(node.identity().node(), shard))
             .flatMap(shard -> unready(shard, node.replicas().find(shard.value())).stream())

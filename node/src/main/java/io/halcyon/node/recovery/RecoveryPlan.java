@@ -8,9 +8,12 @@ import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ShardRecord;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -76,6 +79,7 @@ public record RecoveryPlan(
             .state();
     List<Fate> shards =
         before.getShardsList().stream()
+            .filter(shard -> !isUnopenedChild(before, shard, survivors))
             .map(shard -> fate(new ShardId(shard.getId()), survivors))
             .toList();
     if (shards.stream().allMatch(Fate::majority)) {
@@ -89,6 +93,17 @@ public record RecoveryPlan(
             .filter(node -> !left.contains(node))
             .toList();
     return new RecoveryPlan(survivors, lost, shards, after(before, lost, shards));
+  }
+
+  /// The child of an unfinished split may have no replica yet. It then follows its parent.
+  private static boolean isUnopenedChild(
+      ClusterState state, ShardRecord shard, List<Survivor> survivors) {
+    return state.hasSplit()
+        && state.getSplit().getChild() == shard.getId()
+        && !state.getRing().getShardsList().contains(shard.getId())
+        && survivors.stream()
+            .flatMap(each -> each.replicas().stream())
+            .noneMatch(replica -> replica.shard().value() == shard.getId());
   }
 
   private static boolean takesPart(ClusterState state, NodeRecord node) {
@@ -127,14 +142,19 @@ public record RecoveryPlan(
         node.setLiveness(NodeRecord.Liveness.DOWN).setDecommissioning(true);
       }
     }
-    for (int i = 0; i < shards.size(); i++) {
-      if (shards.get(i).forced()) {
-        long node = shards.get(i).best().node().value();
-        after
-            .getShardsBuilder(i)
+    Map<Integer, Fate> fates =
+        shards.stream()
+            .collect(Collectors.toMap(fate -> fate.best().shard().value(), fate -> fate));
+    for (ShardRecord.Builder shard : after.getShardsBuilderList()) {
+      boolean unopened = !fates.containsKey(shard.getId());
+      Fate fate =
+          Objects.requireNonNull(fates.get(unopened ? shard.getSplitFrom() : shard.getId()));
+      if (fate.forced()) {
+        long node = fate.best().node().value();
+        shard
             .clearMove()
             .clearLeaderHint()
-            .clearFounded()
+            .setFounded(unopened)
             .clearReplicas()
             .addReplicas(ReplicaRecord.newBuilder().setNode(node).setGeneration(1));
       }

@@ -7,6 +7,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ShardRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,5 +83,21 @@ class RecoveryPlanTest {
       Files.writeString(file, report.text().substring(0, length));
       assertThatThrownBy(() -> Survivor.read(file)).hasMessageContaining("not a whole report");
     }
+  }
+
+  @Test
+  void theUnopenedChildOfASplitFollowsItsParent() {
+    Survivor left = survivor(2, 1, 1, nodes(1, 2, 3));
+    ClusterState.Builder state = left.state().toBuilder();
+    state.addShardsBuilder().setId(2).setSplitFrom(1).setFounded(true);
+    state.getSplitBuilder().setParent(1).setChild(2);
+
+    ShardRecord child =
+        RecoveryPlan.of(List.of(new Survivor(left.node(), 1, state.build(), left.replicas())))
+            .state()
+            .getShards(2);
+
+    assertThat(child.getReplicasList()).extracting(ReplicaRecord::getNode).containsExactly(2L);
+    assertThat(child.getFounded()).isTrue();
   }
 }

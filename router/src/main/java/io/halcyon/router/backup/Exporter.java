@@ -50,11 +50,11 @@ public final class Exporter {
     if (request.getAtTimestamp() < 0) {
       throw failed(new Failure.Invalid("a timestamp must not be negative"));
     }
-    ShardMap map = calls.map();
     long at = request.getAtTimestamp();
     if (at == 0) {
-      at = now(map);
+      at = calls.followingRing(this::now);
     }
+    ShardMap map = calls.map();
     return BeginExportResponse.newBuilder()
         .setAtTimestamp(at)
         .setClusterId(map.state().getClusterId())
@@ -94,6 +94,12 @@ public final class Exporter {
       ShardExportResponse page;
       try {
         page = ask(request);
+        if (page.getResolved() || page.getBlockingCount() > 0) {
+          // A large commit may keep the page waiting for longer than the GC window.
+          long since = request.getSinceTimestamp();
+          oldReads.paged(since == 0 ? request.getAtTimestamp() : since);
+        }
+        unblock(request, page);
       } catch (HalcyonException e) {
         if (!(e.failure() instanceof Failure.NotOwner)) {
           throw e;
@@ -104,11 +110,6 @@ public final class Exporter {
         // The shard has yet to take over what the ring gives it, as just after a cluster's start,
         // or has given up what the next ring gives to another.
         page = ShardExportResponse.getDefaultInstance();
-      }
-      if (page.getResolved() || page.getBlockingCount() > 0) {
-        // A large commit may keep the page waiting for longer than the GC window.
-        long since = request.getSinceTimestamp();
-        oldReads.paged(since == 0 ? request.getAtTimestamp() : since);
       }
       if (page.getResolved()) {
         return ExportResponse.newBuilder()
@@ -124,7 +125,6 @@ public final class Exporter {
                 "s%d has not been ready for the backup's timestamp for %d s"
                     .formatted(request.getShard(), RESOLVED_WITHIN.toSeconds())));
       }
-      unblock(request, page);
       ShardCalls.pause(pause);
       pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
     }

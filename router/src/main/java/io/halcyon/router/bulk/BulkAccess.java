@@ -85,10 +85,13 @@ public final class BulkAccess {
                     .setLimitBytes(PAGE_BYTES)
                     .setKeysOnly(true))
             .build();
-    ShardMap map = calls.map();
-    int shard = map.ownerOf(Tokens.of(prefix, 0, 0));
+    long token = Tokens.of(prefix, 0, 0);
     ShardScanResponse found =
-        ShardCalls.await(calls.ask(OpKind.READ_CALL, call, shard, map.epoch())).getShardScan();
+        calls
+            .followingRing(map ->
+                ShardCalls.await(
+                    calls.ask(OpKind.READ_CALL, call, map.ownerOf(token), map.epoch())))
+            .getShardScan();
     return found.getItemsCount() > 0 || found.getMore();
   }
 
@@ -111,10 +114,13 @@ public final class BulkAccess {
   }
 
   private List<CallResult> askAll(OpKind kind, Call call) {
-    ShardMap map = calls.map();
-    List<CompletableFuture<CallResult>> answers =
-        map.ringShards().stream().map(shard -> calls.ask(kind, call, shard, map.epoch())).toList();
-    return answers.stream().map(ShardCalls::await).toList();
+    return calls.followingRing(map -> {
+      List<CompletableFuture<CallResult>> answers =
+          map.ringShards().stream()
+              .map(shard -> calls.ask(kind, call, shard, map.epoch()))
+              .toList();
+      return answers.stream().map(ShardCalls::await).toList();
+    });
   }
 
   /// What a scan reads.
@@ -166,6 +172,8 @@ public final class BulkAccess {
     ClusterState before = calls.map().state();
     var _ = askAll(OpKind.WRITE_CALL, call);
     if (before.hasTokenMove()
+        || before.hasSplit()
+        || before.getLastShard() != calls.map().state().getLastShard()
         || before.getLastTokenMove() != calls.map().state().getLastTokenMove()) {
       throw new HalcyonException(
           new Failure.OutOfRange("copies of the keys may be on their way to another shard"));

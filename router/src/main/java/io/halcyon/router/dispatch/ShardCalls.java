@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Calls to shards whose answers are waited for. Thread-safe.
@@ -42,6 +43,20 @@ public final class ShardCalls {
         found::complete,
         failure -> found.completeExceptionally(new HalcyonException(failure)));
     return await(found);
+  }
+
+  /// Runs idempotent calls, and again by a newer map if a shard's ownership has changed.
+  public <T> T followingRing(Function<ShardMap, T> work) {
+    long deadline = deadline();
+    for (int round = 0; ; round++) {
+      try {
+        return work.apply(mapAfter(round));
+      } catch (HalcyonException e) {
+        if (!(e.failure() instanceof Failure.NotOwner) || dispatcher.nowNanos() - deadline > 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   private long deadline() {
