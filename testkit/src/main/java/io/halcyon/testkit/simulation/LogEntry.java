@@ -8,6 +8,7 @@ import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,19 @@ record LogEntry(long term, Payload payload) {
         owned = Set.copyOf(owned);
       }
     }
+
+    /// Splits off the second shard; each owns its part of the ring.
+    record Split(TxnRing.Version ring) implements Effect {}
+
+    /// The parent's state at a split. It is the first entry of the child's log, so that replication
+    /// stands in for a snapshot.
+    record Checkpoint(
+        TxnRing.Version ring, TxnState.Part part, long mark, Map<Integer, Value> locks)
+        implements Effect {}
+
+    /// Ends the purge of some keys, with or without deleting them, and does something else in the
+    /// same entry.
+    record Purged(Set<Key> keys, Effect along) implements Effect {}
 
     /// Stores or removes saved locks.
     record Locks(LockHandover.Write write) implements Effect {}

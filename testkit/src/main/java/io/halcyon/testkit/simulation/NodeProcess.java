@@ -65,7 +65,7 @@ final class NodeProcess {
     }
   }
 
-  private void startData(RaftMember raft) {
+  void startData(RaftMember raft) {
     TxnScene scene = world.transactions();
     if (scene == null) {
       DataReplica replica = new DataReplica(world, this, raft);

@@ -60,6 +60,7 @@ final class RaftMember {
   private final List<LogEntry> log = new ArrayList<>();
   private long term;
   private @Nullable NodeId votedFor;
+  private boolean needsCheckpoint;
 
   // In memory.
   private Role role = Role.FOLLOWER;
@@ -89,6 +90,17 @@ final class RaftMember {
     announceNanos = 0;
     schedule(electionTimeout(), this::electionTick);
     schedule(world.scheduler().between(1, 30), this::heartbeat);
+  }
+
+  /// Begins the log of a member that has never run.
+  void seed(LogEntry checkpoint) {
+    log.add(checkpoint);
+    term = checkpoint.term();
+  }
+
+  /// Keeps it from standing for election while its log is empty.
+  void awaitCheckpoint() {
+    needsCheckpoint = true;
   }
 
   void stop() {
@@ -122,7 +134,7 @@ final class RaftMember {
 
   /// Stands for election, as after a transfer of leadership or a spurious time-out.
   void campaign() {
-    if (process == null || role == Role.LEADER) {
+    if (process == null || role == Role.LEADER || (needsCheckpoint && log.isEmpty())) {
       return;
     }
     term++;

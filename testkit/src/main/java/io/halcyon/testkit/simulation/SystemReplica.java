@@ -65,7 +65,10 @@ final class SystemReplica implements RaftMember.Listener {
           Effect.Changes _,
           Effect.Ruled _,
           Effect.Taken _,
-          Effect.Locks _ -> {}
+          Effect.Locks _,
+          Effect.Split _,
+          Effect.Checkpoint _,
+          Effect.Purged _ -> {}
       case Effect.SetGrantors set -> {
         if (set.grantors().epoch() == grantors.epoch() + 1) {
           grantors = set.grantors();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class TxnHandover {
   private long term;
   private long suspendedUntil;
   private boolean loaded;
+  private TxnRing.@Nullable Version splitting;
 
   TxnHandover(World world, TxnScene scene, NodeProcess node, RaftMember raft, TxnReplica replica) {
     this.world = world;
@@ -51,7 +53,32 @@ final class TxnHandover {
     }
   }
 
+  Map<Integer, Value> pages() {
+    Map<Integer, Value> stored = new TreeMap<>();
+    pages.forEach((page, bytes) -> stored.put(page, new Value(bytes, 0)));
+    return stored;
+  }
+
+  /// Saves the locks, proposes the split entry, and serves again.
+  void split(TxnRing.Version ring) {
+    if (running == null && replica.leads()) {
+      splitting = ring;
+      suspendedUntil = Long.MAX_VALUE;
+      replica.stopServing();
+      start(locks);
+      proceed();
+    }
+  }
+
+  private void proposeSplit(TxnRing.Version ring) {
+    Objects.requireNonNull(service).saved();
+    splitting = null;
+    suspendedUntil = 0;
+    replica.propose(new LogEntry.Effect.Split(ring), _ -> {});
+  }
+
   void termEnds() {
+    splitting = null;
     running = null;
     service = null;
     suspendedUntil = 0;
@@ -115,6 +142,12 @@ final class TxnHandover {
     if (handover == null || replica.proposals() > 0 || replica.tenancy().busy()) {
       return;
     }
+    if (splitting != null
+        && !pages.isEmpty()
+        && scene.weak(TxnWeakening.SPLIT_BEFORE_LOCKS_SAVED)) {
+      proposeSplit(splitting);
+      return;
+    }
     Predicate<Key> owned =
         key ->
             replica.state().owned().contains(key)
@@ -123,7 +156,9 @@ final class TxnHandover {
       case LockHandover.Write write -> write(handover, write);
       case LockHandover.Continue _ -> node.later(this::proceed);
       case LockHandover.Suspended _ -> {
-        if (suspendedUntil == Long.MAX_VALUE) {
+        if (splitting != null) {
+          proposeSplit(splitting);
+        } else if (suspendedUntil == Long.MAX_VALUE) {
           transfer();
         }
       }

@@ -47,7 +47,7 @@ final class TxnMover {
   }
 
   private void takeOver() {
-    if (scene.ring().move() == null && !resting) {
+    if (scene.ring().move() == null && !resting && !scene.splitUnfinished()) {
       plan();
     }
     TxnRing.Move move = scene.ring().move();

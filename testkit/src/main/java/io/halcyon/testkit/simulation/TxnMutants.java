@@ -159,6 +159,8 @@ final class TxnMutants {
           new Response.Done();
       case Request.Push push when push.above() > 0 && scene.weak(TxnWeakening.READ_PASSES_INTENT) ->
           new Response.Pending(push.above(), 0, List.of());
+      case Request.Status _ when scene.weak(TxnWeakening.REGROUP_WITHOUT_STATUS) ->
+          new Response.NotDecided();
       case Request.Abort abort when scene.weak(TxnWeakening.ABANDON_WITHOUT_RECORD) ->
           new Response.Ended(abort.txn(), new TxnOutcome.Aborted(abort.cause()), null);
       case Request.Commit commit when scene.weak(TxnWeakening.ANSWER_BEFORE_DECISION) ->

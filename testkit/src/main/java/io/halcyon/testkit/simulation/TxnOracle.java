@@ -183,6 +183,9 @@ final class TxnOracle {
     Key key = intent.key();
     TxnId txn = intent.txn().id();
     check(intent.preparedAt() > lowWater, "prepared at or below the low-water mark", intent);
+    TxnTruth.Written version =
+        decided.get(txn) instanceof TxnOutcome.Committed(long at) ? truth.writtenAt(key, at) : null;
+    check(version == null, "intent of a write that has committed", intent);
     check(!resolved.contains(new OnKey(txn, key)), "intent of a resolved transaction", intent);
     long read = truth.readAt(key, txn.owner());
     check(intent.preparedAt() > read, "prepared under a read served at " + read, intent);

@@ -96,16 +96,7 @@ final class TxnReplica implements RaftMember.Listener {
     if (!effective) {
       return;
     }
-    boolean moved = false;
-    if (entry.payload().effect() instanceof LogEntry.Effect.Changes changes) {
-      changes.changes().forEach(state::apply);
-    } else if (entry.payload().effect() instanceof LogEntry.Effect.Ruled ruled) {
-      moved = tenancy.applied(ruled);
-    } else if (entry.payload().effect() instanceof LogEntry.Effect.Taken taken) {
-      state.take(taken.part());
-    } else if (entry.payload().effect() instanceof LogEntry.Effect.Locks locks) {
-      handover.applied(locks.write());
-    }
+    boolean moved = apply(entry.payload().effect());
     bound.applied(entry.term(), entry.payload().bound());
     Leading now = leading;
     if (now == null) {
@@ -122,6 +113,28 @@ final class TxnReplica implements RaftMember.Listener {
       }
     }
     node.later(() -> step(new Input.BoundMoved(), null));
+  }
+
+  /// Returns whether the shard owns something else now.
+  private boolean apply(LogEntry.Effect effect) {
+    if (effect instanceof LogEntry.Effect.Changes changes) {
+      changes.changes().forEach(state::apply);
+    } else if (effect instanceof LogEntry.Effect.Ruled ruled) {
+      return tenancy.applied(ruled);
+    } else if (effect instanceof LogEntry.Effect.Taken taken) {
+      state.take(taken.part());
+    } else if (effect instanceof LogEntry.Effect.Locks locks) {
+      handover.applied(locks.write());
+    } else if (effect instanceof LogEntry.Effect.Split split) {
+      tenancy.halved(split.ring());
+      Objects.requireNonNull(scene.split()).applied(node, this);
+    } else if (effect instanceof LogEntry.Effect.Checkpoint checkpoint) {
+      tenancy.restored(checkpoint);
+    } else if (effect instanceof LogEntry.Effect.Purged purged) {
+      tenancy.purged(purged.keys());
+      return apply(purged.along());
+    }
+    return false;
   }
 
   private void begin(Leading now, LockTable locks) {

@@ -5,6 +5,7 @@ import io.halcyon.txn.movement.MoveRecord;
 import io.halcyon.txn.record.Key;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,6 +22,12 @@ final class TxnRing {
     ShardId shardOf(Key key) {
       ShardId owner = owners.get(key);
       return owner == null ? World.FIRST : owner;
+    }
+
+    List<ShardId> shards() {
+      return ownedEpoch(World.SECOND) == 0
+          ? List.of(World.FIRST)
+          : List.of(World.FIRST, World.SECOND);
     }
 
     long ownedEpoch(ShardId shard) {
@@ -52,6 +59,15 @@ final class TxnRing {
       owners.put(key, place++ % 2 == 0 ? World.FIRST : World.SECOND);
     }
     this.current = new Version(1, owners, Map.of());
+  }
+
+  /// Gives all keys to the first shard, and returns the ring in which it has split.
+  Version unsplit() {
+    Version split = at(2, current.owners(), Set.of(World.FIRST, World.SECOND));
+    Map<Key, ShardId> owners = new TreeMap<>(current.owners());
+    owners.replaceAll((_, _) -> World.FIRST);
+    current = new Version(1, owners, Map.of(World.SECOND, 0L));
+    return split;
   }
 
   Version current() {

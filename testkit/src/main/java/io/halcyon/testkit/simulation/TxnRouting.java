@@ -69,7 +69,12 @@ final class TxnRouting implements Routing {
 
   @Override
   public List<ShardId> shardsOf(Span span) {
-    return span.isPoint() ? List.of(shardOf(span.start())) : List.of(World.FIRST, World.SECOND);
+    return span.isPoint() ? List.of(shardOf(span.start())) : ofStatement.shards();
+  }
+
+  @Override
+  public boolean fencesByEpoch() {
+    return scene.split() != null;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// What a run of transactions adds to a world: keys, routers, an oracle, and what is left out.
 final class TxnScene {
@@ -39,7 +40,8 @@ final class TxnScene {
   private final Map<TxnTurn, Integer> turns = new EnumMap<>(TxnTurn.class);
   private final List<TxnRouter> routers = new ArrayList<>();
   private final TxnRing ring = new TxnRing(KEYS);
-  private final TxnRing.Version first = ring.current();
+  private TxnRing.Version first = ring.current();
+  private @Nullable TxnSplit split;
 
   TxnScene(World world, Set<TxnWeakening> weakenings) {
     this.world = world;
@@ -215,6 +217,23 @@ final class TxnScene {
       routers.add(new TxnRouter(world, this, i));
     }
     routers.forEach(TxnRouter::start);
+  }
+
+  /// Begins with one shard, which splits before any key moves.
+  void beginUnsplit() {
+    world.withoutSecondShard();
+    split = new TxnSplit(world, this, ring.unsplit());
+    first = ring.current();
+    split.start();
+  }
+
+  /// Returns null in a run without a split.
+  @Nullable TxnSplit split() {
+    return split;
+  }
+
+  boolean splitUnfinished() {
+    return split != null && !split.finished();
   }
 
   /// Lets keys move between the shards.

@@ -196,6 +196,29 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, manner, tracing);
   }
 
+  /// Runs one seed in which one shard splits, and keys then move between the halves while these
+  /// purge. Some seeds add lock modes, unread keys, spilled writes or slow disks.
+  public static Result runSplitting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.handOver();
+          scene.beginUnsplit();
+          if (seed % 2 == 0) {
+            scene.lock();
+          }
+          if (seed % 3 == 0) {
+            scene.insert();
+          }
+          if (seed % 5 == 0) {
+            scene.spill();
+          }
+          if (seed % 7 == 0) {
+            scene.slowDownDisks();
+          }
+        };
+    return run(seed, weakenings, true, manner, tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();
@@ -301,6 +324,9 @@ public final class TxnSimulation {
     while (!settled() && world.scheduler().step(end)) {
       world.oracle().afterEvent();
     }
+    if (scene.splitUnfinished()) {
+      throw new InvariantViolation("never split after healing");
+    }
     if (scene.ring().move() != null) {
       throw new InvariantViolation("never moved after healing: " + scene.ring().move());
     }
@@ -315,7 +341,9 @@ public final class TxnSimulation {
   }
 
   private boolean settled() {
-    return scene.ring().move() == null && clients.stream().allMatch(TxnClient::idle);
+    return scene.ring().move() == null
+        && !scene.splitUnfinished()
+        && clients.stream().allMatch(TxnClient::idle);
   }
 
   /// Reads everything until nothing is left to be cleaned up, as any later reader would.

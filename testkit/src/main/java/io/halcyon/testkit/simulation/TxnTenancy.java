@@ -15,6 +15,7 @@ import io.halcyon.txn.record.Write;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +45,53 @@ final class TxnTenancy {
   private @Nullable Asked asked;
   private boolean proposed;
   private @Nullable Value departed;
+  private final Set<Key> unpurged = new TreeSet<>();
 
   TxnTenancy(TxnScene scene, NodeProcess node, RaftMember raft, TxnReplica replica) {
     this.scene = scene;
     this.node = node;
     this.raft = raft;
     this.replica = replica;
+    if (scene.split() != null) {
+      node.every(300, this::purge);
+    }
+  }
+
+  /// The shard is one half of a split.
+  void halved(TxnRing.Version ring) {
+    tenure = tenure.owning(ring.epoch());
+    if (raft.shard().equals(World.SECOND) || !scene.weak(TxnWeakening.SPLIT_KEEPS_KEYS)) {
+      state().owns(ring.keysOf(raft.shard()));
+    }
+    unpurged.addAll(TxnScene.KEYS);
+    unpurged.removeAll(state().owned());
+  }
+
+  void restored(Effect.Checkpoint checkpoint) {
+    state().take(checkpoint.part());
+    state().apply(new Change.ForgetBefore(checkpoint.mark()));
+    checkpoint
+        .locks()
+        .forEach((page, locks) -> replica.handover().applied(new LockHandover.Save(page, locks)));
+    halved(checkpoint.ring());
+  }
+
+  void purged(Set<Key> keys) {
+    unpurged.removeAll(keys);
+  }
+
+  /// Deletes one key at a time, so that moves overlap the purge.
+  private void purge() {
+    if (!unpurged.isEmpty() && replica.leads() && !busy() && !scene.splitUnfinished()) {
+      Set<Key> next = Set.of(unpurged.iterator().next());
+      Set<Key> deleted = new TreeSet<>(next);
+      if (scene.weak(TxnWeakening.PURGE_OF_UNOWNED)) {
+        deleted.addAll(TxnScene.KEYS);
+        deleted.removeAll(state().owned());
+      }
+      replica.propose(
+          new Effect.Purged(next, new Effect.Taken(TxnState.Part.nothing(deleted))), _ -> {});
+    }
   }
 
   private TxnState state() {
@@ -87,6 +129,12 @@ final class TxnTenancy {
 
   /// Returns whether a request may be evaluated here.
   boolean serves(Request request, long epoch) {
+    if (scene.split() != null
+        && request.fencedByEpoch()
+        && epoch != tenure.epoch()
+        && !scene.weak(TxnWeakening.REGROUP_WITHOUT_FENCE)) {
+      return false;
+    }
     return switch (request) {
       case Request.Read read -> spans(read.spans().stream(), epoch);
       case Request.Refresh refresh -> spans(refresh.checks().stream().map(Check::span), epoch);
@@ -170,7 +218,9 @@ final class TxnTenancy {
             return new Effect.Nothing();
           }
           return tenure.mayAdmit(session, false)
-              ? ruled(tenure.admitted(session), state().owned())
+              ? new Effect.Purged(
+                  scene.weak(TxnWeakening.PURGE_OF_RETURNED) ? Set.of() : keys,
+                  ruled(tenure.admitted(session), state().owned()))
               : null;
         },
         reply);

@@ -105,6 +105,26 @@ public enum TxnWeakening {
   VALIDATION_WITHOUT_RESERVATION,
   /// A new leader does not index the intents of earlier terms.
   EARLIER_INTENTS_NOT_INDEXED,
+  /// R1: the parent of a split goes on serving the child's keys.
+  SPLIT_KEEPS_KEYS,
+  /// R2: a replica that crashes between the split entry and the checkpoint does not write it later.
+  SPLIT_NOT_REDONE,
+  /// R2: the checkpoint is taken after later entries were applied.
+  SPLIT_CHECKPOINT_LATE,
+  /// C1: the child does not inherit the parent's bound.
+  SPLIT_WITHOUT_BOUND,
+  /// The split entry does not wait until all locks are saved.
+  SPLIT_BEFORE_LOCKS_SAVED,
+  /// R3: a replica of the child that has no data stands for election.
+  EMPTY_CHILD_STANDS,
+  /// R4: a shard purges all that it does not own.
+  PURGE_OF_UNOWNED,
+  /// R4: keys that return are still purged.
+  PURGE_OF_RETURNED,
+  /// A commit whose keys were separated is prepared without asking whether it was decided.
+  REGROUP_WITHOUT_STATUS,
+  /// Shards take decisions and status requests that were routed by another ownership.
+  REGROUP_WITHOUT_FENCE,
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -145,6 +165,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns asynchronous reads or paging.
   public boolean ofSlowDisks() {
     return compareTo(READ_WITHOUT_SNAPSHOT) >= 0 && compareTo(EARLIER_INTENTS_NOT_INDEXED) <= 0;
+  }
+
+  /// Returns whether it concerns shard splits.
+  public boolean ofSplits() {
+    return compareTo(SPLIT_KEEPS_KEYS) >= 0 && compareTo(REGROUP_WITHOUT_FENCE) <= 0;
   }
 
   /// Returns whether it concerns keys that move between shards.

@@ -73,6 +73,12 @@ final class World {
     }
   }
 
+  /// Leaves the second shard to be split off the first; to be called before anything starts.
+  void withoutSecondShard() {
+    machines().forEach(machine -> machine.rafts().remove(SECOND));
+    voters.put(SECOND, voters(FIRST));
+  }
+
   /// Returns an offset that two nodes' clocks may have without being out of order.
   long skew() {
     return scheduler.random().nextLong(-45, 46);

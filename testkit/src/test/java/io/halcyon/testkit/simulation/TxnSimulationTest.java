@@ -141,6 +141,15 @@ class TxnSimulationTest {
   }
 
   @Test
+  void transactionsGoOnAcrossASplit() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runSplitting(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSplitting(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void asynchronousReadsAndPagingChangeNoResult() {
     for (long seed : seeds(IMPATIENT, FRESH / 5)) {
       assertThat(TxnSimulation.runWithSlowDisks(seed, Set.of(), false).violation())
