@@ -129,6 +129,29 @@ class TokenRecordsPropertyTest {
     }
   }
 
+  @SeededTest(runs = 4)
+  void aPurgeRemovesExactlyTheRecordsOfItsTokens(RandomGenerator random, @TempDir Path directory) {
+    try (StoreFixture db = new StoreFixture(directory)) {
+      writes(db, random, 300);
+      List<String> kept = records(db, ALL.minus(HALF));
+      assertThat(records(db, ALL)).hasSize(kept.size() + records(db, HALF).size());
+
+      for (byte[] cursor = {}; cursor != null; ) {
+        RecordPage page = db.store.splits().planPurge(HALF, cursor, random.nextInt(1, 4_000));
+        assertThat(page.effects().length).isLessThan(200);
+        apply(db, page);
+        cursor = page.next();
+      }
+
+      assertThat(records(db, ALL)).isNotEmpty().isEqualTo(kept);
+      for (int key = 0; key < KEYS; key++) {
+        if (HALF.contains(StoredKey.token(bytes("\1k" + key)))) {
+          assertThat(db.newest("\1k" + key)).as("cached row").isNull();
+        }
+      }
+    }
+  }
+
   private static void drain(StoreFixture source, StoreFixture target, TouchedRecords touched) {
     RecordPage page;
     do {

@@ -20,6 +20,7 @@ public final class RecordingListener implements LogListener {
   public final AtomicInteger restored = new AtomicInteger();
   public final AtomicInteger lost = new AtomicInteger();
   public volatile long ledTerm;
+  public volatile boolean inheritsData;
   public volatile @Nullable NodeId leader;
   public volatile @Nullable String poison;
   public volatile Runnable beforePoison = () -> {};
@@ -59,6 +60,11 @@ public final class RecordingListener implements LogListener {
   @Override
   public void failed(Failure failure) {
     failures.add(failure);
+  }
+
+  @Override
+  public boolean inheritsData() {
+    return inheritsData;
   }
 
   public List<String> keys() {

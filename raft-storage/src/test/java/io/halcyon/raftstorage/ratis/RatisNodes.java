@@ -5,8 +5,10 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
+import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.TestCluster;
@@ -193,6 +195,15 @@ final class RatisNodes implements AutoCloseable {
 
   ReplicatedLog open(NodeId node, ShardId shard, List<NodeId> members, RecordingListener listener) {
     return host(node).open(shard, members, store(node, shard, ""), environment, listener);
+  }
+
+  /// Gives a replica that has never been opened a store that ends with `entry`.
+  void seed(NodeId node, ShardId shard, long index, EntryReader entry) throws IOException {
+    try (ShardStore store = ShardStore.open(shard, store(node, shard, ""), environment)) {
+      store.apply(entry.evaluatedTerm(), index, entry);
+      store.flush();
+    }
+    host(node).createLog(shard);
   }
 
   private Path store(NodeId node, ShardId shard, String suffix) {
