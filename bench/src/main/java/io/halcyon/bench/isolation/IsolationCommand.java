@@ -36,8 +36,7 @@ public final class IsolationCommand implements Callable<Integer> {
     LEADER,
     LOCKS,
     DDL,
-    READS,
-    LARGE,
+    READS, SPLIT, LARGE,
     LOGS,
     HUGE
   }
@@ -62,7 +61,7 @@ public final class IsolationCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Any of follower, leader, locks, ddl, reads, large, logs (implies large) and huge; all by default.")
+          "Any of follower, leader, locks, ddl, reads, split, large, logs (implies large) and huge; all by default.")
   private List<Part> parts = List.of(Part.values());
 
   @Option(
@@ -87,7 +86,10 @@ public final class IsolationCommand implements Callable<Integer> {
       description = "Statements of the part large (${DEFAULT-VALUE}).")
   private List<Dml> statements = List.of();
 
-  @Option(
+  @Option(names = "--megabytes", split = ",", paramLabel = "N", defaultValue = "200,2000", description = "Shard sizes of the part split (${DEFAULT-VALUE}).")
+private List<Integer> megabytes = List.of();
+
+@Option(
       names = "--huge-rows",
       paramLabel = "N",
       defaultValue = "5000000",
@@ -189,7 +191,8 @@ public final class IsolationCommand implements Callable<Integer> {
       if (parts.contains(Part.READS)) {
         reads(runner, report, new SlowReads(directory.resolve("slow-reads")));
       }
-      if (parts.contains(Part.LARGE) || parts.contains(Part.LOGS)) {
+      if (parts.contains(Part.SPLIT)) { splits(runner, report); }
+if (parts.contains(Part.LARGE) || parts.contains(Part.LOGS)) {
         large(runner, report);
       }
       if (parts.contains(Part.HUGE)) {
@@ -203,7 +206,7 @@ public final class IsolationCommand implements Callable<Integer> {
     if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
       throw new ParameterException(spec.commandLine(), "--launcher: cannot execute " + launcher);
     }
-    if (Stream.of(rows, migrations, List.of(hugeRows, tables, idleSeconds, limitSeconds))
+    if (Stream.of(rows, migrations, megabytes, List.of(hugeRows, tables, idleSeconds, limitSeconds))
         .flatMap(List::stream)
         .anyMatch(size -> size < 1)) {
       throw new ParameterException(spec.commandLine(), "sizes and times must be at least 1");
@@ -252,7 +255,11 @@ public final class IsolationCommand implements Callable<Integer> {
         cluster -> new ParallelReads(cluster, disk, report).run());
   }
 
-  private void large(PartRunner runner, Report report) throws InterruptedException {
+  private void splits(PartRunner runner, Report report) throws InterruptedException {
+for (int size : megabytes) { runner.close();
+runner.on(new Cluster.Profile(Backend.LOCAL, 1, settings, _ -> jvm(heap)), "split, " + size + " MB", cluster -> new SplitPause(cluster, report, size).run()); } }
+
+private void large(PartRunner runner, Report report) throws InterruptedException {
     var profile =
         new Cluster.Profile(
             Backend.LOCAL,

@@ -7,7 +7,9 @@ import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.AdminGrpc;
+import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.DrainNodeRequest;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -15,6 +17,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.UndrainNodeRequest;
 import io.halcyon.rpc.Channels;
@@ -80,6 +83,21 @@ public final class AdminClient implements AutoCloseable {
   /// Returns the unresolved intents that the leaders report.
   public long intents() {
     return cluster().getReplicasList().stream().mapToLong(ReplicaStatus::getIntents).sum();
+  }
+
+  /// Begins to split a shard, and returns the id of the new one.
+  public int split(int shard) {
+    var request =
+        ChangeRingRequest.newBuilder()
+            .setId(Randomness.identity())
+            .setSplitShard(SplitShard.newBuilder().setShard(shard))
+            .build();
+    return call(stub -> stub.changeRing(request)).getShard();
+  }
+
+  /// Returns every replica's status.
+  public List<ReplicaStatus> replicas() {
+    return cluster().getReplicasList();
   }
 
   public void drain(ServerId node) {
