@@ -36,7 +36,9 @@ public final class IsolationCommand implements Callable<Integer> {
     LEADER,
     LOCKS,
     DDL,
-    READS, SPLIT, LARGE,
+    READS,
+    SPLIT,
+    LARGE,
     LOGS,
     HUGE
   }
@@ -86,10 +88,15 @@ public final class IsolationCommand implements Callable<Integer> {
       description = "Statements of the part large (${DEFAULT-VALUE}).")
   private List<Dml> statements = List.of();
 
-  @Option(names = "--megabytes", split = ",", paramLabel = "N", defaultValue = "200,2000", description = "Shard sizes of the part split (${DEFAULT-VALUE}).")
-private List<Integer> megabytes = List.of();
+  @Option(
+      names = "--megabytes",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "200,2000",
+      description = "Shard sizes of the part split (${DEFAULT-VALUE}).")
+  private List<Integer> megabytes = List.of();
 
-@Option(
+  @Option(
       names = "--huge-rows",
       paramLabel = "N",
       defaultValue = "5000000",
@@ -191,8 +198,10 @@ private List<Integer> megabytes = List.of();
       if (parts.contains(Part.READS)) {
         reads(runner, report, new SlowReads(directory.resolve("slow-reads")));
       }
-      if (parts.contains(Part.SPLIT)) { splits(runner, report); }
-if (parts.contains(Part.LARGE) || parts.contains(Part.LOGS)) {
+      if (parts.contains(Part.SPLIT)) {
+        splits(runner, report);
+      }
+      if (parts.contains(Part.LARGE) || parts.contains(Part.LOGS)) {
         large(runner, report);
       }
       if (parts.contains(Part.HUGE)) {
@@ -256,10 +265,16 @@ if (parts.contains(Part.LARGE) || parts.contains(Part.LOGS)) {
   }
 
   private void splits(PartRunner runner, Report report) throws InterruptedException {
-for (int size : megabytes) { runner.close();
-runner.on(new Cluster.Profile(Backend.LOCAL, 1, settings, _ -> jvm(heap)), "split, " + size + " MB", cluster -> new SplitPause(cluster, report, size).run()); } }
+    for (int size : megabytes) {
+      runner.close();
+      runner.on(
+          new Cluster.Profile(Backend.LOCAL, 1, settings, _ -> jvm(heap)),
+          "split, " + size + " MB",
+          cluster -> new SplitPause(cluster, report, size).run());
+    }
+  }
 
-private void large(PartRunner runner, Report report) throws InterruptedException {
+  private void large(PartRunner runner, Report report) throws InterruptedException {
     var profile =
         new Cluster.Profile(
             Backend.LOCAL,

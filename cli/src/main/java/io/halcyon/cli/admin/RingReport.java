@@ -97,8 +97,11 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
 
   @Override
   public String toString() {
-    if (state.hasSplit()) { return "s%d is being split into s%1$d and s%d".formatted(state.getSplit().getParent(), state.getSplit().getChild()); }
-if (settled()) {
+    if (state.hasSplit()) {
+      return "s%d is being split into s%1$d and s%d"
+          .formatted(state.getSplit().getParent(), state.getSplit().getChild());
+    }
+    if (settled()) {
       return "no tokens are moving between shards";
     }
     Duration eta = eta();

@@ -1,6 +1,5 @@
 package io.halcyon.cli.admin;
 
-import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.cli.admin.rpc.AdminConnection;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -20,6 +19,7 @@ import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.SplitShard;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,8 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  halcyon admin shard list", "  halcyon admin shard split s1",
+      "  halcyon admin shard list",
+      "  halcyon admin shard split s1",
       "  halcyon admin shard add --throttle 20MiB",
       "  halcyon admin shard remove s3",
       "  halcyon admin shard move-vnode --key user42 --to s2"
@@ -67,7 +68,7 @@ final class ShardCommand implements Runnable {
     CommandLine line = new CommandLine(new ShardCommand());
     line.addSubcommand(new Listing(terminal));
     line.addSubcommand(new Split(terminal));
-line.addSubcommand(new Add(terminal));
+    line.addSubcommand(new Add(terminal));
     line.addSubcommand(new Remove(terminal));
     line.addSubcommand(new Move(terminal));
     return line;
@@ -129,14 +130,19 @@ line.addSubcommand(new Add(terminal));
             "Maximum bytes copied per second, for instance 20MiB, not counting client writes.")
     private @Nullable String throttle;
 
-@Mixin private final Completion completion = new Completion();
+    @Mixin private final Completion completion = new Completion();
 
-/// Has the change made; returns the exit code.
-int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) { if (throttle != null) { request.setBytesPerSecond(bytes(options, throttle)); }
-return completion.change(options, terminal, request); } }
+    /// Has the change made; returns the exit code.
+    int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) {
+      if (throttle != null) {
+        request.setBytesPerSecond(bytes(options, throttle));
+      }
+      return completion.change(options, terminal, request);
+    }
+  }
 
-/// Starts a ring change and waits for it.
-static final class Completion {
+  /// Starts a ring change and waits for it.
+  static final class Completion {
 
     @Option(
         names = "--no-wait",
@@ -217,20 +223,33 @@ static final class Completion {
     }
   }
 
-  @Command(name = "split", header = "Splits a shard in two on the same nodes, without copying data.", description = "Waits until both halves serve. A split cannot be paused or undone.")
-static final class Split implements Callable<Integer> {
-@Mixin private final AdminOptions options = new AdminOptions();
-@Mixin private final Completion completion = new Completion();
-private final Terminal terminal;
+  @Command(
+      name = "split",
+      header = "Splits a shard in two on the same nodes, without copying data.",
+      description = "Waits until both halves serve. A split cannot be paused or undone.")
+  static final class Split implements Callable<Integer> {
+    @Mixin private final AdminOptions options = new AdminOptions();
+    @Mixin private final Completion completion = new Completion();
+    private final Terminal terminal;
 
-@Parameters(paramLabel = "SHARD", description = "For instance s1.") private String shard = "";
+    @Parameters(paramLabel = "SHARD", description = "For instance s1.")
+    private String shard = "";
 
-Split(Terminal terminal) { this.terminal = terminal; }
+    Split(Terminal terminal) {
+      this.terminal = terminal;
+    }
 
-@Override public Integer call() { int id = (int) options.number(shard, 's');
-return completion.change(options, terminal, ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(id))); } }
+    @Override
+    public Integer call() {
+      int id = (int) options.number(shard, 's');
+      return completion.change(
+          options,
+          terminal,
+          ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(id)));
+    }
+  }
 
-@Command(
+  @Command(
       name = "add",
       header = "Adds a shard, which takes its share of the data evenly from the others.",
       description = "Waits for completion; interrupting the wait does not stop the move.")
