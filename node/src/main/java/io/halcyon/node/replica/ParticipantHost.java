@@ -467,8 +467,9 @@ final class ParticipantHost {
   void end(Failure failure) {
     List<HostedCall> left = List.copyOf(calls.values());
     calls.clear();
+    boolean withoutEffect = serves(replica.leader()) && !awaitsLog();
     left.forEach(
-        call -> HostedAnswers.fail(call, awaitsLog() ? uncertain(call, failure) : failure));
+        call -> HostedAnswers.fail(call, withoutEffect ? failure : uncertain(call, failure)));
     housekeeping.failAll(failure);
     ready.clear();
     large.clear();

@@ -8,13 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.wire.OpKind;
+import io.halcyon.core.wire.OpRequest;
+import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.movement.Session;
+import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -119,5 +124,23 @@ class SplitEntryTest {
 
     assertThat(purge.ownedFraction()).isEqualTo(1);
     assertThat(purge.compactionDue()).isTrue();
+  }
+
+  @Test
+  void fromClusterVersion13ARequestOfTheOldEpochIsFenced() {
+    split(1);
+    byte[] body = TxnCodec.encode(new Request.Release(txn("a")));
+    var stale = new OpRequest(0, OpKind.TXN_CALL, 1, 1, 1_000, body, 0, body.length);
+    var fenced = new Answer();
+    var taken = new Answer();
+
+    shard.replica(1).transact(stale, fenced);
+    shard.cluster(state -> state.setLevel(Levels.SPLITS - 1));
+    shard.replica(1).transact(stale, taken);
+    shard.replica(1).flush();
+    shard.elapse(20);
+
+    assertThat(fenced.failure()).isInstanceOf(Failure.NotOwner.class);
+    assertThat(taken.succeeded()).isTrue();
   }
 }
