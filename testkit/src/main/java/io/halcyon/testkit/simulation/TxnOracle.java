@@ -79,6 +79,11 @@ final class TxnOracle {
     }
     log.bound = Math.max(log.bound, entry.payload().bound());
     long lowWater = log.lowWater.computeIfAbsent(entry.term(), _ -> log.bound);
+    if (entry.payload().effect() instanceof LogEntry.Effect.Checkpoint checkpoint) {
+      for (Key key : checkpoint.ring().keysOf(shard)) {
+        check(log.bound >= truth.readAt(key), "C1: the child's bound is under a read served", key);
+      }
+    }
     if (entry.payload().effect() instanceof LogEntry.Effect.Changes changes) {
       if (world.tracing()) {
         world.trace(new NodeId(1), shard + " applies " + entry.term() + " " + changes.changes());
@@ -237,6 +242,14 @@ final class TxnOracle {
         !known || !(response instanceof Response.NotDecided),
         "status denies what was acknowledged",
         request);
+  }
+
+  /// A coordinator goes on because its attempt is not decided.
+  void undecided(TxnId attempt) {
+    check(
+        !(decided.get(attempt) instanceof TxnOutcome.Committed),
+        "a commit goes on although it is decided",
+        attempt);
   }
 
   /// A coordinator tells its client how it ended.

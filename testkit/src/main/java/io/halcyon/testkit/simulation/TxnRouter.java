@@ -152,6 +152,10 @@ final class TxnRouter {
 
   private void input(long id, TxnDriver driver, Input input) {
     Strand alive = process;
+    if (input instanceof Input.Answered(long call, Response.NotDecided _)
+        && driver.coordinator().awaits(call)) {
+      scene.oracle().undecided(driver.coordinator().id());
+    }
     driver.routing().step();
     for (Effect effect : driver.coordinator().step(input, millis())) {
       if (process != alive) {
@@ -210,6 +214,18 @@ final class TxnRouter {
         .sentBefore(request)
         .forEach((shard, early) ->
             deliver(shard, early, scene.ring().current().ownedEpoch(shard), _ -> {}));
+    if (scene.split() != null
+        && world.stormy()
+        && maySeparate(request)
+        && world.scheduler().chance(0.6)) {
+      if (world.scheduler().chance(0.5)) {
+        deliver(send.shard(), request, driver.routing().epoch(request, send.shard()), _ -> {});
+      }
+      afterRingChange(
+          scene.ring().current().epoch(),
+          () -> input(id, driver, new Input.Undelivered(send.call())));
+      return;
+    }
     boolean ends = request instanceof Request.Commit || request instanceof Request.Resolve;
     long dawdle = ends ? scene.dawdle() : 0;
     if (dawdle == 0) {
@@ -217,6 +233,23 @@ final class TxnRouter {
     } else {
       world.scheduler().after(dawdle, process, () -> ask(id, driver, send, request, mutants));
     }
+  }
+
+  /// Returns whether a request is a decision with writes that a ring change can separate from it.
+  /// Runs with splits often lose these or their answers.
+  private static boolean maySeparate(Request request) {
+    return (request instanceof Request.CommitOnePhase whole && whole.writes().size() > 1)
+        || (request instanceof Request.Commit commit && !commit.writes().isEmpty());
+  }
+
+  private void afterRingChange(long epoch, Runnable step) {
+    soon(() -> {
+      if (world.stormy() && scene.ring().current().epoch() == epoch) {
+        afterRingChange(epoch, step);
+      } else {
+        step.run();
+      }
+    });
   }
 
   private void ask(

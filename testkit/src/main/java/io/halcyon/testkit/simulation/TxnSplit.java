@@ -26,7 +26,7 @@ final class TxnSplit {
     this.scene = scene;
     this.ring = ring;
     this.crashes = world.scheduler().chance(0.6) ? 0 : 0.7;
-    this.snapshots = world.scheduler().chance(0.6) ? 0 : 0.8;
+    this.snapshots = world.scheduler().chance(0.6) ? 0 : 0.9;
   }
 
   void start() {
@@ -134,7 +134,9 @@ final class TxnSplit {
     node.machine().rafts().put(World.SECOND, member);
     node.later(() -> {
       node.startData(member);
-      if (world.believesToLead(node.id(), World.FIRST)) {
+      if (world.believesToLead(node.id(), World.FIRST)
+          ? world.scheduler().chance(0.7)
+          : checkpoint == null) {
         node.soon(member::campaign);
       }
     });

@@ -129,10 +129,7 @@ final class TxnTenancy {
 
   /// Returns whether a request may be evaluated here.
   boolean serves(Request request, long epoch) {
-    if (scene.split() != null
-        && request.fencedByEpoch()
-        && epoch != tenure.epoch()
-        && !scene.weak(TxnWeakening.REGROUP_WITHOUT_FENCE)) {
+    if (scene.split() != null && request.fencedByEpoch() && epoch != tenure.epoch()) {
       return false;
     }
     return switch (request) {

@@ -68,6 +68,11 @@ final class TxnTruth {
         .merge(Optional.ofNullable(reader), at, Math::max);
   }
 
+  /// Returns the greatest timestamp at which anybody was told what `key` is.
+  long readAt(Key key) {
+    return reads.getOrDefault(key, Map.of()).values().stream().reduce(0L, Math::max);
+  }
+
   /// Returns the greatest timestamp at which anybody but `except` was told what `key` is.
   long readAt(Key key, Owner except) {
     long latest = 0;

@@ -123,8 +123,7 @@ public enum TxnWeakening {
   PURGE_OF_RETURNED,
   /// A commit whose keys were separated is prepared without asking whether it was decided.
   REGROUP_WITHOUT_STATUS,
-  /// Shards take decisions and status requests that were routed by another ownership.
-  REGROUP_WITHOUT_FENCE,
+
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -169,7 +168,7 @@ public enum TxnWeakening {
 
   /// Returns whether it concerns shard splits.
   public boolean ofSplits() {
-    return compareTo(SPLIT_KEEPS_KEYS) >= 0 && compareTo(REGROUP_WITHOUT_FENCE) <= 0;
+    return compareTo(SPLIT_KEEPS_KEYS) >= 0 && compareTo(REGROUP_WITHOUT_STATUS) <= 0;
   }
 
   /// Returns whether it concerns keys that move between shards.

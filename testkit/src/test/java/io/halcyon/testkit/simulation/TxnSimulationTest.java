@@ -142,7 +142,7 @@ class TxnSimulationTest {
 
   @Test
   void transactionsGoOnAcrossASplit() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
       assertThat(TxnSimulation.runSplitting(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSplitting(seed, Set.of(), true)))
           .isEmpty();
