@@ -51,6 +51,7 @@ import io.halcyon.router.transact.KvPrograms;
 import io.halcyon.router.transact.LargeTransactions;
 import io.halcyon.router.transact.Obstacles;
 import io.halcyon.router.transact.OneShots;
+import io.halcyon.router.transact.RequestObserver;
 import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionStorage;
 import io.halcyon.router.transact.Transactions;
@@ -517,6 +518,11 @@ public final class Router implements AutoCloseable {
     warmUp = begun;
     closers.push(begun::close);
     return this;
+  }
+
+  /// Replaces the observer of the requests that SQL sessions send to shards.
+  public void observe(RequestObserver observer) {
+    Objects.requireNonNull(sqlStorage).observe(observer);
   }
 
   public ClusterView view() {

@@ -13,6 +13,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.spill.SpillConfig;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -302,13 +303,15 @@ final class TransactionDriver {
 
   private void send(Effect.Send send) {
     watch.sent(send.request(), nanos());
+    Consumer<Response> observed = transactions.observer(origin.session()).sent(send.request());
     ShardCalls.Reply reply =
         new ShardCalls.Reply() {
           @Override
           public void answered(Response response) {
             strand.execute(() -> {
               if (!gone) {
-                watch.answered(send.request(), response, nanos());
+                observed.accept(response);
+watch.answered(send.request(), response, nanos());
                 input(new Input.Answered(send.call(), response));
               }
             });

@@ -35,6 +35,11 @@ public final class TransactionStorage implements Storage {
     this.bulk = bulk;
   }
 
+  /// Replaces the observer of SQL sessions' requests.
+  public void observe(RequestObserver observer) {
+    transactions.observe(observer);
+  }
+
   @Override
   public KeyLoad load(LongSupplier notAfter) {
     return bulk.load(notAfter);

@@ -84,6 +84,7 @@ public final class Transactions {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile boolean draining;
+  private volatile RequestObserver observer = RequestObserver.NONE;
   private volatile @Nullable LargeTransactions large;
 
   /// @param timers the event loop
@@ -329,6 +330,15 @@ public final class Transactions {
   /// to keep the event loop busy, nor to fill the log.
   void afterRefusal(TransactionDriver driver, Runnable task) {
     LoopTimer.after(timers, TimeUnit.SECONDS.toNanos(1), () -> driver.strand().execute(task));
+  }
+
+  void observe(RequestObserver requests) {
+    observer = requests;
+  }
+
+  /// @param session the number of an SQL session; 0 for other work, which is not observed
+  RequestObserver observer(int session) {
+    return session == 0 ? RequestObserver.NONE : observer;
   }
 
   ShardCalls calls() {

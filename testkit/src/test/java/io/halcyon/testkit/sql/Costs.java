@@ -1,0 +1,120 @@
+package io.halcyon.testkit.sql;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.router.Router;
+import io.halcyon.router.transact.RequestObserver;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Counts what the statements of one SQL session at a time ask of shards. The router's background
+/// work, heartbeats and the cleanup after a commit are left out.
+final class Costs implements AutoCloseable {
+  private static final int RUNS = 5;
+
+  interface Work {
+    void run() throws Exception;
+  }
+
+  /// @param roundTrips the longest chain of requests that were each sent after the response to the
+  ///   one before
+  /// @param proposals requests that need a log entry
+  /// @param rows rows of tables that shards returned
+  /// @param entries entries of secondary indexes that shards returned
+  record Cost(int roundTrips, int proposals, int rows, int entries, List<Request> calls) {
+    int requests() {
+      return calls.size();
+    }
+
+    private Cost min(Cost other) {
+      return new Cost(
+          Math.min(roundTrips, other.roundTrips),
+          Math.min(proposals, other.proposals),
+          Math.min(rows, other.rows),
+          Math.min(entries, other.entries),
+          requests() < other.requests() ? calls : other.calls);
+    }
+  }
+
+  private final Router router;
+
+  private Costs(Router router) {
+    this.router = router;
+  }
+
+  static Costs of(EmbeddedCluster cluster) {
+    return new Costs(cluster.router());
+  }
+
+  Cost measure(Work work) throws Exception {
+    Counter counter = new Counter();
+    router.observe(counter);
+    work.run();
+    return counter.cost();
+  }
+
+  /// Returns the minimum of each count over five runs. Stalls, leader changes and expired catalog
+  /// leases only add to them.
+  Cost least(Work work) throws Exception {
+    Cost least = measure(work);
+    for (int i = 1; i < RUNS; i++) {
+      least = least.min(measure(work));
+    }
+    return least;
+  }
+
+  @Override
+  public void close() {
+    router.observe(RequestObserver.NONE);
+  }
+
+  private static final class Counter implements RequestObserver {
+    private final List<Request> calls = new ArrayList<>();
+    private int roundTrips;
+    private int proposals;
+    private int rows;
+    private int entries;
+
+    @Override
+    public synchronized Consumer<Response> sent(Request request) {
+      switch (request) {
+        case Request.Heartbeat _, Request.Touch _, Request.Resolve _, Request.Forget _, Request.Release _ -> {
+          return _ -> {};
+        }
+        case Request.Prepare _, Request.Commit _, Request.CommitOnePhase _, Request.Abort _ -> proposals++;
+        default -> {}
+      }
+      calls.add(request);
+      int round = roundTrips + 1;
+      return response -> answered(round, response);
+    }
+
+    private synchronized void answered(int round, Response response) {
+      roundTrips = Math.max(roundTrips, round);
+      switch (response) {
+        case Response.Rows read -> read.rows().forEach(this::count);
+        case Response.Locked locked -> locked.rows().forEach(this::count);
+        default -> {}
+      }
+    }
+
+    private void count(Row row) {
+      int index = ByteBuffer.wrap(row.key().bytes()).getShort(StoredKey.SQL_PREFIX_BYTES - Short.BYTES);
+      if (index == IndexDescriptor.PRIMARY) {
+        rows++;
+      } else {
+        entries++;
+      }
+    }
+
+    synchronized Cost cost() {
+      return new Cost(roundTrips, proposals, rows, entries, List.copyOf(calls));
+    }
+  }
+}
