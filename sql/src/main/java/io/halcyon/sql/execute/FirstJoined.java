@@ -66,7 +66,9 @@ final class FirstJoined {
   @Nullable Request inOrder(Side side, Ranking ranking, double share) {
     double read = Math.max(1, ranking.count()) / share;
     double result = share * Estimates.rows(side.query(), side.conditions(), executor.tables());
-    Request request = side.request(ranking.keys()).withRowsMax((long) Math.max(2 * read, 64));
+    // A second page costs round trips, so the first has a margin if predicates will drop rows.
+    long firstPage = (long) (share < 1 ? Math.max(2 * read, 64) : read);
+    Request request = side.request(ranking.keys()).withRowsMax(firstPage);
     return read * LOOKUP_ROWS < result && side.delivers(request, executor, context)
         ? request
         : null;
