@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  private static final int NEWEST = 11;
+  static final int NEWEST = 13;
+
+  private static final int LOCAL_INDEXES = 13;
 
   /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
   /// from writers.
@@ -53,7 +55,7 @@ public final class CatalogLevel {
     if (storage.level() >= NEWEST) {
       return;
     }
-    if (needsDatabases(after) && !hasDatabases(storage, before)) {
+    if (!hasDatabases(storage, before) && needsDatabases(after)) {
       throw tooLow();
     }
     require(storage, before, Difference.written(Difference.between(before.whole(), after.whole())));
@@ -117,6 +119,8 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
+      case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
+          LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
       case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
       case FunctionDescriptor function when function.overloads() -> OVERLOADS;

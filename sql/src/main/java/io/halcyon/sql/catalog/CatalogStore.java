@@ -225,7 +225,7 @@ public final class CatalogStore {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
     int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.INCREMENTAL) {
+    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "a catalog object needs cluster version %s: install a newer release"

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deferrable whether rows of one transaction may violate its constraint for a while
 /// @param declared the columns of a primary key as they were written, if `DISTRIBUTE BY` has given
 ///   its parts another order; else none
+/// @param local whether it was created `WITH (local)`, and so is local whatever its parts are
 public record IndexDescriptor(
     int id,
     int number,
@@ -46,7 +47,8 @@ public record IndexDescriptor(
     int storage,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deferrable,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> declared)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> declared,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local)
     implements Deferrable {
   public static final int PRIMARY = 1;
 
@@ -88,7 +90,8 @@ public record IndexDescriptor(
         0,
         false,
         false,
-        List.of());
+        List.of(),
+        false);
   }
 
   /// How far a schema change has come with it.
@@ -172,6 +175,12 @@ public record IndexDescriptor(
   /// row. Their keys are `term | primary key`, in which `partFrom` and `partCount` count.
   public boolean inverted() {
     return parts.getFirst().terms() != null;
+  }
+
+  /// Returns how many columns of the shard key follow its parts in a key, even those that are among
+  /// the parts: the token is computed from adjacent, ascending columns.
+  public int repeatedColumns() {
+    return local && partFrom == parts.size() ? partCount : 0;
   }
 
   /// Returns whether it is there for an exclusion constraint.
@@ -279,7 +288,8 @@ public record IndexDescriptor(
         newStorage,
         deferrable,
         initiallyDeferred,
-        declared);
+        declared,
+        local);
   }
 
   /// Returns the same index as a constraint's.
@@ -301,7 +311,8 @@ public record IndexDescriptor(
         storage,
         mayWait,
         waits,
-        declared);
+        declared,
+        local);
   }
 
   /// Returns whether no two rows have the same key at any time.

@@ -189,7 +189,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.storage() == 0 ? 0 : number(old.storage()),
         old.deferrable(),
         old.initiallyDeferred(),
-        old.declared());
+        old.declared(),
+        old.local());
   }
 
   private CheckDescriptor check(CheckDescriptor old) {

@@ -180,7 +180,8 @@ final class ConstraintMaker {
             0,
             false,
             false,
-            declared);
+            declared,
+            false);
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.addFirst(primary);
     table = table.withIndexes(indexes, table.nextIndex());
@@ -192,6 +193,7 @@ final class ConstraintMaker {
   }
 
   private static void refuse(Constraint constraint, Constraint.Key key) {
+    LocalOption.refuseForConstraint(key.parameters());
     if (key.index() != null) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,

@@ -32,6 +32,7 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
           : new SqlError(
               SqlState.UNDEFINED_OBJECT, "access method \"%s\" does not exist".formatted(method));
     }
+    LocalOption.refuseForConstraint(written.parameters());
     IndexMethod.BTREE.requireIdle(written.parameters(), constraint.at());
     IndexDescriptor plain =
         new IndexMaker(schema)

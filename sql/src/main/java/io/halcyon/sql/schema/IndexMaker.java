@@ -131,7 +131,13 @@ final class IndexMaker {
                 0,
                 1,
                 IndexDescriptor.State.PUBLIC,
-                null));
+                null,
+                0,
+                false,
+                false,
+                List.of(),
+                // An inverted index is local in any case.
+                LocalOption.of(create) && method == IndexMethod.BTREE));
     requireKeyTypes(table, index);
     return index;
   }
@@ -195,15 +201,15 @@ final class IndexMaker {
   }
 
   /// Returns an index with its place on shards: with its rows, if its keys contain, one after the
-  /// other, the columns by which these are distributed, as those of an inverted index do; else by
-  /// the first part of its keys, as is that of any exclusion constraint.
+  /// other, the columns by which these are distributed, as those of inverted and local indexes do;
+  /// else by the first part of its keys, as is that of any exclusion constraint.
   static IndexDescriptor placed(TableDescriptor table, IndexDescriptor index) {
     IndexDescriptor primary = table.primary();
     int count = primary.partCount();
     List<IndexDescriptor.Part> wanted =
         primary.parts().subList(primary.partFrom(), primary.partFrom() + count);
-    int from = index.inverted() ? 1 + primary.partFrom() : 0;
-    int length = index.inverted() ? count : 1;
+    int from = index.inverted() ? 1 + primary.partFrom() : index.local() ? index.parts().size() : 0;
+    int length = index.inverted() || index.local() ? count : 1;
     for (int at = 0;
         !index.inverted() && !index.excludes() && at + count <= index.parts().size();
         at++) {
@@ -230,6 +236,7 @@ final class IndexMaker {
         index.storage(),
         index.deferrable(),
         index.initiallyDeferred(),
-        List.of());
+        List.of(),
+        index.local());
   }
 }

@@ -60,13 +60,13 @@ enum IndexMethod {
     return method;
   }
 
-  /// Requires that the parameters of an index ask for nothing that would matter.
+  /// Requires that the parameters of an index ask for nothing that would matter, except `local`.
   void requireIdle(Constraint.IndexParameters parameters, Position at) {
     if (parameters.tablespace() != null) {
       throw SqlError.unsupported("TABLESPACE", at);
     }
     for (var option : parameters.options()) {
-      if (!idleParameters().contains(option.name())) {
+      if (!idleParameters().contains(option.name()) && !LocalOption.is(option)) {
         throw SqlError.unsupported("index parameter \"" + option.name() + "\"", at);
       }
     }

@@ -112,6 +112,7 @@ final class PgRelations {
       var _ =
           rows.set("relam", METHODS.get(SystemTexts.method(index)))
               .set("relreplident", "n")
+              .set("reloptions", index.local() ? DatabaseRows.config(Map.of("local", true)) : null)
               .set("relowner", catalog.owner(table.id()).id());
     }
   }

@@ -389,6 +389,7 @@ public final class SystemTexts {
         + ")"
         + include(table, index)
         + (index.nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
+        + (index.local() ? " WITH (local='true')" : "")
         + where;
   }
 

@@ -55,6 +55,7 @@ final class EntryLayout {
   private final ValuesApart apart;
   private final List<KeyPart> parts;
   private final List<KeyPart> suffix;
+  private final List<KeyPart> keyParts;
   private final List<KeyPart> order;
   private final boolean[] stored;
   private final boolean[] held;
@@ -65,8 +66,9 @@ final class EntryLayout {
     this.codec = codec;
     this.apart = new ValuesApart(table, codec);
     this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
-    this.suffix = index.primary() ? List.of() : suffix(table, parts);
-    this.order = Stream.concat(parts.stream(), suffix.stream()).toList();
+    this.suffix = index.primary() ? List.of() : suffix(table, parts, index.repeatedColumns());
+    this.keyParts = Stream.concat(parts.stream(), suffix.stream()).toList();
+    this.order = Stream.concat(parts.stream(), suffix(table, parts, 0).stream()).toList();
     this.stored = new boolean[table.columns().size()];
     this.held = new boolean[stored.length];
     hold();
@@ -91,11 +93,12 @@ final class EntryLayout {
     return List.copyOf(parts);
   }
 
-  /// The columns of the primary key that no part is.
-  private static List<KeyPart> suffix(TableDescriptor table, List<KeyPart> parts) {
+  /// The columns of the primary key that no part is, and its first `repeated` in any case.
+  private static List<KeyPart> suffix(TableDescriptor table, List<KeyPart> parts, int repeated) {
     List<KeyPart> suffix = new ArrayList<>();
     for (KeyPart primary : parts(table, table.primary())) {
-      if (parts.stream().noneMatch(part -> part.ordinal() == primary.ordinal())) {
+      if (suffix.size() < repeated
+          || parts.stream().noneMatch(part -> part.ordinal() == primary.ordinal())) {
         suffix.add(primary);
       }
     }
@@ -156,10 +159,19 @@ final class EntryLayout {
     return held[ordinal];
   }
 
+  /// Returns all columns of a key that has the primary key in it.
+  List<KeyPart> keyParts() {
+    return keyParts;
+  }
+
+  /// Returns the number under which entries are stored.
+  int storage() {
+    return index.storage() == 0 ? table.storage() : index.storage();
+  }
+
   /// Returns the beginning of all keys.
   KeyEncoder prefix() {
-    int storage = index.storage() == 0 ? table.storage() : index.storage();
-    return new KeyEncoder().tablePrefix(storage, index.number());
+    return new KeyEncoder().tablePrefix(storage(), index.number());
   }
 
   /// Returns the range of all keys.
@@ -200,11 +212,11 @@ final class EntryLayout {
     boolean anyNull = false;
     try {
       int start = key.length();
-      for (int i = 0; i < order.size(); i++) {
+      for (int i = 0; i < keyParts.size(); i++) {
         if (i == parts.size() && shared && (!anyNull || index.nullsNotDistinct())) {
           break;
         }
-        KeyPart part = order.get(i);
+        KeyPart part = keyParts.get(i);
         if (i == index.partFrom()) {
           partStart = key.length() - start;
         }

@@ -20,6 +20,8 @@ class IndexAgreementTest {
   private static final List<String> INDEXES =
       List.of(
           "create index on indexed (a)",
+          "create index on indexed (b, t) with (local)",
+          "create index on indexed (t, id desc) include (a) with (local)",
           "create index on indexed (b desc, a)",
           "create index on indexed (t nulls first, b) include (n)",
           "create unique index on indexed (n, id)",
