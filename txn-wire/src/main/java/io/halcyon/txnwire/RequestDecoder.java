@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
@@ -12,6 +13,7 @@ import io.halcyon.proto.internal.v1.TxnRead;
 import io.halcyon.proto.internal.v1.TxnRefresh;
 import io.halcyon.proto.internal.v1.TxnResolve;
 import io.halcyon.proto.internal.v1.TxnUnlock;
+import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 
 /// Requests from messages; throws `Invalid` for what is missing, unknown or out of bounds.
@@ -58,7 +60,17 @@ final class RequestDecoder {
         Bounds.natural(read.getLimit(), "limit"),
         read.getReverse(),
         Lists.map(read.getKnownList(), PartDecoder::verdict),
-        Bounds.natural(read.getLimitEach(), "limit of each range"));
+        Bounds.natural(read.getLimitEach(), "limit of each range"),
+        read.getProvisional(),
+        read.hasJoin() ? join(read.getJoin()) : null);
+  }
+
+  private static IndexJoin join(IndexJoinRecord join) {
+    Bounds.present(join.hasMapping(), "mapping of an index join");
+    return new IndexJoin(
+        PartDecoder.value(join.getMapping()),
+        Bounds.natural(join.getRowsMax(), "row limit of an index join"),
+        Bounds.natural(join.getEntriesMax(), "entry limit of an index join"));
   }
 
   private static Request.Lock lock(TxnLock lock) {

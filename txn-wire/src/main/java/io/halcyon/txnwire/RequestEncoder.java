@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnAbort;
 import io.halcyon.proto.internal.v1.TxnCall;
@@ -19,6 +20,7 @@ import io.halcyon.proto.internal.v1.TxnStatus;
 import io.halcyon.proto.internal.v1.TxnTouch;
 import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.TxnId;
 
@@ -63,7 +65,16 @@ final class RequestEncoder {
             .setLimit(read.limit())
             .setReverse(read.reverse())
             .addAllKnown(Lists.map(read.known(), PartEncoder::verdict))
-            .setLimitEach(read.limitEach());
+            .setLimitEach(read.limitEach())
+            .setProvisional(read.provisional());
+    IndexJoin join = read.join();
+    if (join != null) {
+      message.setJoin(
+          IndexJoinRecord.newBuilder()
+              .setMapping(PartEncoder.value(join.mapping()))
+              .setRowsMax(join.rowsMax())
+              .setEntriesMax(join.entriesMax()));
+    }
     TxnId reader = read.reader();
     if (reader != null) {
       message.setReader(PartEncoder.id(reader));

@@ -45,7 +45,9 @@ final class ResponseDecoder {
     return new Response.Rows(
         PartDecoder.timestamp(rows.getReadAt()),
         Lists.map(rows.getRowsList(), PartDecoder::row),
-        Lists.map(rows.getRestList(), PartDecoder::span));
+        Lists.map(rows.getRestList(), PartDecoder::span),
+        Lists.map(rows.getJoinedList(), PartDecoder::row),
+        PartDecoder.timestamp(rows.getUnchangedSince()));
   }
 
   private static Response.Locked locked(TxnLocked locked) {

@@ -57,6 +57,8 @@ final class ResponseEncoder {
         .setReadAt(rows.readAt())
         .addAllRows(Lists.map(rows.rows(), PartEncoder::row))
         .addAllRest(Lists.map(rows.rest(), PartEncoder::span))
+        .addAllJoined(Lists.map(rows.joined(), PartEncoder::row))
+        .setUnchangedSince(rows.unchangedSince())
         .build();
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.Verdict;
@@ -42,7 +43,9 @@ final class RandomRecords {
               random.nextInt(Integer.MAX_VALUE),
               random.nextBoolean(),
               list(this::verdict),
-              random.nextInt(Integer.MAX_VALUE));
+              random.nextInt(Integer.MAX_VALUE),
+              random.nextBoolean(),
+              maybe(() -> new IndexJoin(value(), random.nextInt(1_000), random.nextInt(1_000))));
       case Request.Lock _ ->
           new Request.Lock(
               ref(),
@@ -85,7 +88,9 @@ final class RandomRecords {
   /// Returns a random response of the same kind.
   Response like(Response kind) {
     return switch (kind) {
-      case Response.Rows _ -> new Response.Rows(timestamp(), list(this::row), list(this::span));
+      case Response.Rows _ ->
+          new Response.Rows(
+              timestamp(), list(this::row), list(this::span), list(this::row), timestamp());
       case Response.Blocked _ -> new Response.Blocked(timestamp(), list(this::obstacle));
       case Response.Waiting _ -> new Response.Waiting(key(), list(this::blocker), timestamp());
       case Response.LockRefused _ -> new Response.LockRefused(key(), list(this::blocker));

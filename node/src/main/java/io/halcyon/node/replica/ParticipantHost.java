@@ -117,6 +117,7 @@ final class ParticipantHost {
             state,
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             new RowPatcher(),
+            new OwnedRows(ownership),
             locks);
     this.answers = new HostedAnswers(replica, serving, this::retry);
     this.intents = participant.intents();

@@ -11,6 +11,7 @@ import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.participant.RowLocator;
 import io.halcyon.txn.participant.TermBound;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -54,6 +55,7 @@ final class StoredShard implements AutoCloseable {
             db.state(),
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
             (_, patch) -> patch,
+            RowLocator.NONE,
             LockTable.seeded(term << 32));
   }
 

@@ -31,6 +31,7 @@ final class RingRouting implements Routing {
   private final NavigableMap<Key, Colocated> colocated = new TreeMap<>();
   private ShardMap ofStatement;
   private ShardMap ofStep;
+  private volatile boolean ofSql;
 
   /// The keys up to `end` have `token`.
   private record Colocated(@Nullable Key end, long token) {}
@@ -95,6 +96,17 @@ final class RingRouting implements Routing {
     if (reads(request) || request instanceof Request.CommitOnePhase) {
       ofStatement = view.current();
     }
+  }
+
+  /// Says that the keys are SQL's, whose rows do not expire. Any thread, before the first
+  /// statement.
+  void ofSql() {
+    ofSql = true;
+  }
+
+  @Override
+  public boolean readsInOneRound() {
+    return ofSql && Levels.of(ofStatement.state()) >= Levels.SPLITS;
   }
 
   @Override

@@ -89,17 +89,23 @@ final class StoredTransaction implements StorageTransaction {
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
     Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
-    return KeysInParts.read(keys, part -> get(part, validation));
+    return KeysInParts.read(keys, part -> get(part, validation, null));
+  }
+
+  @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
+    return KeysInParts.read(keys, part -> get(part, validation, rows));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    return KeysInParts.read(List.of(key), part -> get(part, Validation.ALWAYS)).getFirst();
+    return KeysInParts.read(List.of(key), part -> get(part, Validation.ALWAYS, null)).getFirst();
   }
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return KeysInParts.read(keys, part -> get(part, Validation.NEVER));
+    return KeysInParts.read(keys, part -> get(part, Validation.NEVER, null));
   }
 
   @Override
@@ -130,17 +136,15 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   /// Returns null if the values are too many bytes for one statement.
-  private @Nullable List<byte @Nullable []> get(List<byte[]> keys, Validation validation) {
-    List<Key> wanted = Lists.map(keys, Key::new);
-    Answer answer = asker.ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validation));
+  private @Nullable List<byte @Nullable []> get(
+      List<byte[]> keys, Validation validation, @Nullable RowHint hint) {
+    Answer answer = asker.ask(SqlReads.get(keys, validation, hint));
     if (tooLarge(answer, keys)) {
       return null;
     }
     Answer.Rows rows = expect(answer, Answer.Rows.class);
     readTimestamp = rows.readAt();
-    List<byte @Nullable []> values = new ArrayList<>(keys.size());
-    rows.rows().forEach(row -> values.add(value(row)));
-    return values;
+    return SqlReads.values(rows);
   }
 
   private boolean tooLarge(Answer answer, List<?> keys) {
@@ -169,7 +173,12 @@ final class StoredTransaction implements StorageTransaction {
         expect(
             asker.ask(
                 new Statement.Ranges(
-                    spans, request.limit(), request.limitEach(), request.reverse(), validating)),
+                    spans,
+                    request.limit(),
+                    request.limitEach(),
+                    request.reverse(),
+                    validating,
+                    SqlReads.join(request.rows()))),
             Answer.Rows.class);
     readTimestamp = answer.readAt();
     return parts(request.ranges(), spans, answer);
@@ -233,30 +242,11 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    Span span = new Span(new Key(request.start()), new Key(request.end()));
-    colocated(span, request.part());
-    // One row more than wanted tells whether there are more.
-    Answer answer =
-        asker.ask(
-            new Statement.Scan(
-                span,
-                request.limit() + 1,
-                request.reverse(),
-                Statements.READ_BYTES_MAX,
-                validating));
-    Answer.Rows rows = expect(answer, Answer.Rows.class);
+    Statement.Scan scan = SqlReads.scan(request, validating);
+    colocated(scan.span(), request.part());
+    Answer.Rows rows = expect(asker.ask(scan), Answer.Rows.class);
     readTimestamp = rows.readAt();
-    boolean more = rows.rows().size() > request.limit();
-    List<byte[]> keys = new ArrayList<>(rows.rows().size());
-    List<byte[]> values = new ArrayList<>(rows.rows().size());
-    for (Row row : more ? rows.rows().subList(0, request.limit()) : rows.rows()) {
-      byte[] value = value(row);
-      if (value != null) {
-        keys.add(row.key().bytes());
-        values.add(value);
-      }
-    }
-    return new ScanPage(keys, values, more || rows.cut());
+    return SqlReads.page(request, rows);
   }
 
   @Override

@@ -171,6 +171,11 @@ final class TransactionDriver {
     nameless = true;
   }
 
+  /// See {@link RingRouting#ofSql}.
+  void ofSql() {
+    routing.ofSql();
+  }
+
   /// Has reads and locks counted from now on.
   void meter(TrafficMeter by) {
     meter = by;
@@ -311,7 +316,7 @@ final class TransactionDriver {
             strand.execute(() -> {
               if (!gone) {
                 observed.accept(response);
-watch.answered(send.request(), response, nanos());
+                watch.answered(send.request(), response, nanos());
                 input(new Input.Answered(send.call(), response));
               }
             });

@@ -244,6 +244,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    return promised(inner.getEntries(keys, rows));
+  }
+
+  @Override
   public byte @Nullable [] getValidated(byte[] key) {
     byte @Nullable [] value = inner.getValidated(key);
     keepPromise();

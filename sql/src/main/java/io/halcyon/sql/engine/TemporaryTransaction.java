@@ -44,6 +44,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint hint) {
+    return temporary(keys) ? get(keys) : inner.getEntries(keys, hint);
+  }
+
+  @Override
   public byte @Nullable [] getValidated(byte[] key) {
     return TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : inner.getValidated(key);
   }

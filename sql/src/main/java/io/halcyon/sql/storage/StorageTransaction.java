@@ -22,6 +22,11 @@ public interface StorageTransaction {
   /// Returns the values of keys, in their order; null for what is absent.
   List<byte @Nullable []> get(List<byte[]> keys);
 
+  /// As {@link #get}, of index entries whose rows are read next.
+  default List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    return get(keys);
+  }
+
   /// Returns the value of a key, null if it is absent. That it is unchanged is checked at the
   /// commit, whatever the isolation.
   byte @Nullable [] getValidated(byte[] key);
@@ -200,6 +205,13 @@ public interface StorageTransaction {
   /// Begins to count what is asked of shards; returns what tells how much it has been since.
   Supplier<Traffic> meter();
 
+  /// Says that the next {@link #get} asks for the rows of the index entries that are read now, so
+  /// that shards can send them along. It changes no result.
+  ///
+  /// @param mapping an encoded {@link io.halcyon.sql.table.RowKeyMapping}
+  /// @param rowsMax of how many of the first entries
+  record RowHint(byte[] mapping, int rowsMax) {}
+
   /// A range to read.
   ///
   /// @param start first key
@@ -208,7 +220,17 @@ public interface StorageTransaction {
   ///   all
   /// @param limit most rows
   record ScanRequest(
-      byte[] start, byte[] end, byte @Nullable [] part, int limit, boolean reverse) {}
+      byte[] start,
+      byte[] end,
+      byte @Nullable [] part,
+      int limit,
+      boolean reverse,
+      @Nullable RowHint rows) {
+    public ScanRequest(
+        byte[] start, byte[] end, byte @Nullable [] part, int limit, boolean reverse) {
+      this(start, end, part, limit, reverse, null);
+    }
+  }
 
   /// Rows of a range.
   ///
@@ -222,7 +244,12 @@ public interface StorageTransaction {
   /// @param limit about how many rows are wanted now
   /// @param limitEach how many rows of each range are wanted at all; there may be more if it comes
   ///   in several parts
-  record RangesRequest(List<KeyRange> ranges, int limit, int limitEach, boolean reverse) {}
+  record RangesRequest(
+      List<KeyRange> ranges, int limit, int limitEach, boolean reverse, @Nullable RowHint rows) {
+    public RangesRequest(List<KeyRange> ranges, int limit, int limitEach, boolean reverse) {
+      this(ranges, limit, limitEach, reverse, null);
+    }
+  }
 
   /// Rows of one of several ranges.
   ///

@@ -106,7 +106,8 @@ record Comparison(
     };
   }
 
-  private static @Nullable Comparison compared(
+  /// Returns the comparison that an operator makes of two operands; null if it is none.
+  static @Nullable Comparison compared(
       Function function, BoundExpression left, BoundExpression right) {
     Kind kind = BY_FUNCTION.get(function.id());
     if (kind == null) {

@@ -42,6 +42,11 @@ final class EntrySieve {
     }
   }
 
+  /// Returns how many of the conditions it checks.
+  int size() {
+    return conditions.size();
+  }
+
   /// Returns those entries of a page, if any, whose rows may meet the conditions.
   Page pass(Page page, RowDecoder decoder) {
     if (conditions.isEmpty()) {

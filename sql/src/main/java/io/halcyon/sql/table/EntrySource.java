@@ -7,6 +7,7 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import io.halcyon.sql.value.Batch;
@@ -67,6 +68,7 @@ final class EntrySource {
   private final @Nullable RowLock lock;
   private @Nullable Postings postings;
   private boolean peeks;
+  private @Nullable RowHint hint;
   private int pageRows;
   private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
@@ -107,6 +109,11 @@ final class EntrySource {
   EntrySource peeking() {
     peeks = true;
     return this;
+  }
+
+  /// Says which rows will be read for each page from now on; null if that is not known.
+  void hint(@Nullable RowHint wanted) {
+    hint = wanted;
   }
 
   private boolean hasMore() {
@@ -161,7 +168,7 @@ final class EntrySource {
       }
       wanted.add(point.start());
     }
-    List<byte @Nullable []> found = readFirst(wanted, lock);
+    List<byte @Nullable []> found = readFirst(wanted, lock, hint);
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     for (int i = 0; i < found.size(); i++) {
@@ -177,10 +184,18 @@ final class EntrySource {
 
   /// Returns the values of the first of some keys, of one at least: of as many as can be held.
   List<byte @Nullable []> readFirst(List<byte[]> keys, @Nullable RowLock locking) {
+    return readFirst(keys, locking, null);
+  }
+
+  private List<byte @Nullable []> readFirst(
+      List<byte[]> keys, @Nullable RowLock locking, @Nullable RowHint ofEntries) {
     while (true) {
       int count = Math.min(pointsMax, keys.size());
       try {
-        return read(keys.subList(0, count), locking);
+        List<byte[]> first = keys.subList(0, count);
+        return ofEntries == null || locking != null || peeks
+            ? read(first, locking)
+            : transaction.getEntries(first, ofEntries);
       } catch (SqlError e) {
         if (count == 1 || !e.sqlState().equals(SqlState.OUT_OF_MEMORY)) {
           throw e;
@@ -229,7 +244,8 @@ final class EntrySource {
     int most = Math.min(pageRows, manner.rowsEach());
     ScanPage page =
         transaction.scan(
-            new ScanRequest(range.start(), range.toBefore(), range.part(), most, manner.reverse()));
+            new ScanRequest(
+                range.start(), range.toBefore(), range.part(), most, manner.reverse(), hint));
     if (page.more() && page.keys().size() < manner.rowsEach()) {
       left.addFirst(range.behind(page.keys().getLast(), manner.reverse()));
       rangeRows += page.keys().size();
@@ -251,7 +267,7 @@ final class EntrySource {
     List<KeyRange> rests = new ArrayList<>();
     for (RangePart part :
         transaction.scanAll(
-            new RangesRequest(ranges, pageRows, manner.rowsEach(), manner.reverse()))) {
+            new RangesRequest(ranges, pageRows, manner.rowsEach(), manner.reverse(), hint))) {
       keys.addAll(part.keys());
       values.addAll(part.values());
       if (part.rest() != null) {

@@ -30,6 +30,10 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
   private record Prefix(byte[] bytes, int partStart, int partEnd) {}
 
   static KeyRanges of(IndexMatch match, EvaluationContext context) {
+    return of(match, null, context);
+  }
+
+  static KeyRanges of(IndexMatch match, @Nullable KeysetBound keyset, EvaluationContext context) {
     EntryLayout layout = match.layout();
     byte[] base = layout.prefix().toBytes();
     List<Prefix> prefixes = List.of(new Prefix(base, base.length, -1));
@@ -52,6 +56,9 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
         ranges.add(new KeyRange(trailed(prefix), null, part));
       } else if (bounded) {
         KeyRange range = bounded(prefix.bytes(), layout.parts().get(used), match, part, context);
+        if (range != null && keyset != null) {
+          range = keyset.narrow(range, prefix.bytes(), context);
+        }
         if (range != null) {
           ranges.add(range);
         }
@@ -114,6 +121,14 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
       }
     }
     return extended;
+  }
+
+  /// Returns the value of a comparison as a column of a key; null if no column equals it.
+  static byte @Nullable [] column(KeyPart part, Comparison comparison, EvaluationContext context) {
+    Object value = evaluate(comparison, context);
+    return value != null && fits(value, part.type())
+        ? encode(part, converted(value, part.type()))
+        : null;
   }
 
   /// Returns a value's bytes; null if no key can have it.
@@ -232,7 +247,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
     return Objects.requireNonNull(StoredKey.prefixEnd(prefix));
   }
 
-  private static byte[] concat(byte[] first, byte[] second) {
+  static byte[] concat(byte[] first, byte[] second) {
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
     return both;

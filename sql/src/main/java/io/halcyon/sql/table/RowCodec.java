@@ -243,6 +243,22 @@ final class RowCodec {
     }
   }
 
+  /// Reads the payload of a field that must hold a value of a type.
+  static Object nonNull(int kind, SqlType type, ByteSource in) {
+    Object value =
+        switch (type.carrier()) {
+          case INT -> kind == INTEGER ? Integer.valueOf((int) in.signed()) : null;
+          case LONG -> kind == INTEGER ? Long.valueOf(in.signed()) : null;
+          case DOUBLE -> kind == DOUBLE ? value(kind, type, in) : null;
+          case BOOLEAN -> kind == FALSE || kind == TRUE ? value(kind, type, in) : null;
+          case OBJECT -> kind == BYTES ? value(kind, type, in) : null;
+        };
+    if (value == null) {
+      throw ValueCodec.corrupted("row");
+    }
+    return value;
+  }
+
   private static @Nullable Object value(int kind, SqlType type, ByteSource in) {
     return switch (kind) {
       case NULL -> null;

@@ -10,6 +10,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -26,6 +27,12 @@ final class RowSource implements BatchSource {
   /// Shards search for rows to change if at most one of so many has met the conditions so far: each
   /// that they find is read a second time.
   private static final int SEARCHED_PER_ROW_MIN = 8;
+
+  /// A keyset predicate drops a few entries at the start of a page; shards follow so many more.
+  private static final int JOINED_SPARE = 4;
+
+  /// Of entries that the sieve may drop, shards follow so many if there is no limit.
+  private static final int SIEVED_JOINED_MAX = 24;
 
   private final StorageTransaction transaction;
   private final TableLayout layout;
@@ -54,6 +61,8 @@ final class RowSource implements BatchSource {
   private Runnable onClose = () -> {};
   private long examined;
   private long passed;
+  // Up to so many rows are fetched only as far as they are still missing.
+  private long limit;
 
   // Entries whose rows were too large to be read with those before them.
   private EntrySource.@Nullable Page unfetched;
@@ -86,6 +95,13 @@ final class RowSource implements BatchSource {
       compiled.add(CompiledExpression.folded(condition, width, context));
     }
     this.conditions = compiled;
+    if (fetches) {
+      hint(Batch.ROWS);
+    }
+  }
+
+  private void hint(long rows) {
+    entries.hint(new RowHint(layout.rowKeyMapping(index), (int) rows));
   }
 
   /// Hands out rows of a table with all their columns, in the order of the ranges.
@@ -120,7 +136,13 @@ final class RowSource implements BatchSource {
     if (fetches && access.conditions().size() > match.equal().size()) {
       List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
       unbounded.removeAll(match.among(unbounded));
-      sieve = new EntrySieve(index, unbounded, width, context);
+      EntrySieve made = new EntrySieve(index, unbounded, width, context);
+      if (made.size() > 0) {
+        sieve = made;
+        boolean limited = access.rowsMax() < Batch.ROWS;
+        limit = limited && made.size() == unbounded.size() ? access.rowsMax() : 0;
+        hint(limited ? access.rowsMax() + JOINED_SPARE : SIEVED_JOINED_MAX);
+      }
     }
     return this;
   }
@@ -208,8 +230,14 @@ final class RowSource implements BatchSource {
       return null;
     }
     if (sieve != null && unfetched == null) {
-      examined += page.keys().size();
+      int read = page.keys().size();
+      examined += read;
       page = sieve.pass(page, decoder);
+      if (read - page.keys().size() > JOINED_SPARE) {
+        entries.hint(null);
+      } else {
+        hint(Batch.ROWS);
+      }
       examined -= page.keys().size();
       if (page.keys().isEmpty()) {
         context.room().requireGoing();
@@ -290,7 +318,9 @@ final class RowSource implements BatchSource {
 
   /// Returns the rows that entries belong to.
   private EntrySource.Page fetched(EntrySource.Page page) {
-    List<byte[]> keys = layout.primaryKeys(decoder.keyColumns(index, page));
+    int count =
+        (int) Math.min(page.keys().size(), passed < limit ? limit - passed : Long.MAX_VALUE);
+    List<byte[]> keys = layout.primaryKeys(decoder.keyColumns(index, page.first(count)));
     List<byte[]> values = new ArrayList<>(keys.size());
     List<byte[]> present = new ArrayList<>(keys.size());
     int read = 0;

@@ -411,7 +411,8 @@ public final class StoredTables implements Tables {
     TableLayout layout = layouts.apply(access.relation().id());
     IndexLayout index = ordered(layout, path);
     IndexMatch match = match(index, Comparison.among(access.conditions()));
-    KeyRanges keys = KeyRanges.of(match, context);
+    KeysetBound keyset = KeysetBound.of(match, access.conditions());
+    KeyRanges keys = KeyRanges.of(match, keyset, context);
     List<KeyRange> ranges = keys.ranges();
     // Else some of the rows that are read are not wanted.
     boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
@@ -419,7 +420,9 @@ public final class StoredTables implements Tables {
         exact
             || (access.rowsMax() < Long.MAX_VALUE
                 && keys.exact()
-                && match.among(access.conditions()).size() == access.conditions().size());
+                && match.among(access.conditions()).size()
+                        + (keyset != null && keyset.whole() ? 1 : 0)
+                    == access.conditions().size());
     long wanted = access.rowsMax();
     long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
     int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;

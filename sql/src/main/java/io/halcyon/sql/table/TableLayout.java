@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ public final class TableLayout {
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
   private final Set<Integer> loose;
+  // by the numbers of the indexes that were read
+  private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
   private final boolean callsFunctions;
   // of columns of domains, by where they are
@@ -239,6 +242,12 @@ public final class TableLayout {
   /// Returns the keys of all its rows.
   public KeyRange range() {
     return rows().all();
+  }
+
+  /// Returns the {@link RowKeyMapping} of an ordered secondary index.
+  byte[] rowKeyMapping(EntryLayout index) {
+    return rowKeyMappings.computeIfAbsent(
+        index.index().number(), _ -> RowKeyMapping.encode(index, rows()));
   }
 
   /// Returns the layout of rows.

@@ -59,7 +59,7 @@ final class TxnAnswers {
   }
 
   /// T2: visible everywhere or nowhere at every timestamp, because the truth is.
-  private void row(Row row, long at, @Nullable Owner reader) {
+  void row(Row row, long at, @Nullable Owner reader) {
     // A late copy of a request may see what its own transaction has committed meanwhile.
     Version expected = truth.at(row.key(), at, reader);
     TxnOracle.check(
@@ -72,6 +72,7 @@ final class TxnAnswers {
 
   private void rows(Set<Key> owned, Request.Read read, Response.Rows rows) {
     Owner reader = read.reader() == null ? null : read.reader().owner();
+    rows.joined().forEach(row -> row(row, rows.readAt(), reader));
     if (read.spans().getFirst().isPoint()) {
       rows.rows().forEach(row -> row(row, rows.readAt(), reader));
       return;

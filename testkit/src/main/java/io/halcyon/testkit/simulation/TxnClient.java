@@ -65,7 +65,9 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = world.scheduler().random();
-      if (scene.locking() && random.nextInt(4) > 0) {
+      if (scene.oneRoundReads() && random.nextBoolean()) {
+        run(TxnIndexReads.program(nextRequest(), random));
+      } else if (scene.locking() && random.nextInt(4) > 0) {
         run(TxnProgram.withLockModes(nextRequest(), random));
       } else {
         run(

@@ -210,6 +210,6 @@ final class TxnMutants {
     return response instanceof Response.Prepared
             && scene.weak(TxnWeakening.IGNORE_PREPARED_TIMESTAMP)
         ? new Response.Prepared(0)
-        : response;
+        : TxnIndexReads.rewritten(scene, response, TxnWeakening.NEWER_ANSWER_KEPT);
   }
 }

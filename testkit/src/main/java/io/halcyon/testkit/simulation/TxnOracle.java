@@ -11,6 +11,7 @@ import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
+import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.Value;
@@ -226,6 +227,11 @@ final class TxnOracle {
     world.oracle().shown(by, shown);
     answers.check(owned, request, response);
     locks.answered(by.id(), request, response);
+  }
+
+  /// A query without a coordinator returns rows.
+  void queried(List<Row> rows, long readAt) {
+    rows.forEach(row -> answers.row(row, readAt, null));
   }
 
   /// Returns whether a shard is asked about a request whose client has been answered.

@@ -146,6 +146,7 @@ final class TxnReplica implements RaftMember.Listener {
             now.disk,
             cache(now),
             TxnProgram::patched,
+            (mapping, entries) -> TxnIndexReads.ownedRows(scene, state.owned(), mapping, entries),
             locks);
   }
 

@@ -74,6 +74,10 @@ final class TxnRouter {
 
   /// Runs a client's program.
   void run(TxnProgram program, Consumer<Answer> client) {
+    if (scene.oneRoundReads()) {
+      new TxnSnapshotQuery(this, world.oracle().shownMax())
+          .run(TxnIndexReads.lookup(world.scheduler().random()));
+    }
     created++;
     long id = created;
     long name = world.scheduler().random().nextLong(1L << 40);

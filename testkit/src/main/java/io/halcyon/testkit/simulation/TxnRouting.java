@@ -53,6 +53,11 @@ final class TxnRouting implements Routing {
   }
 
   @Override
+  public boolean readsInOneRound() {
+    return scene.oneRoundReads();
+  }
+
+  @Override
   public boolean writesWithDecision() {
     return writesWithDecision;
   }

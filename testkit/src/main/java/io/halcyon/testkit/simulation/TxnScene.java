@@ -29,6 +29,7 @@ final class TxnScene {
   private boolean moving;
   private boolean impatient;
   private boolean spilling;
+  private boolean oneRoundReads;
   private boolean inserting;
   private boolean slowDisks;
   private boolean locking;
@@ -115,6 +116,15 @@ final class TxnScene {
 
   boolean spilling() {
     return spilling;
+  }
+
+  /// From now on reads are provisional, and many are index joins: see {@link TxnIndexReads}.
+  void readInOneRound() {
+    oneRoundReads = true;
+  }
+
+  boolean oneRoundReads() {
+    return oneRoundReads;
   }
 
   /// From now on shards read asynchronously and in pages: see {@link TxnDisk}.

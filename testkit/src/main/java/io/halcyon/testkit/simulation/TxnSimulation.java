@@ -174,6 +174,29 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 2 == 0, manner.andThen(TxnScene::handOver), tracing);
   }
 
+  /// Runs one seed with provisional reads, index joins and queries without a coordinator. Some
+  /// seeds add slow disks, moving keys, lock modes, deletions or impatient sessions.
+  public static Result runReadingInOneRound(
+      long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.readInOneRound();
+          if (seed % 2 == 0) {
+            scene.slowDownDisks();
+          }
+          if (seed % 5 < 2) {
+            scene.insert();
+          }
+          if (seed % 7 == 0) {
+            scene.lock();
+          }
+          if (seed % 11 == 0) {
+            scene.losePatience();
+          }
+        };
+    return run(seed, weakenings, seed % 3 == 0, manner, tracing);
+  }
+
   /// Runs one seed in which shards read asynchronously and in pages. Some seeds add lock modes,
   /// moving keys, impatient sessions, unread keys or spilled writes.
   public static Result runWithSlowDisks(long seed, Set<TxnWeakening> weakenings, boolean tracing) {

@@ -93,6 +93,18 @@ public enum TxnWeakening {
   KEY_CHANGES_PASS_KEY_SHARE,
   /// A `KEY_SHARED` lock is verified, but a key may then change below the commit timestamp.
   KEY_SHARE_NOT_PINNED,
+  /// T2: a coordinator keeps a provisional answer that is newer than the snapshot.
+  NEWER_ANSWER_KEPT,
+  /// T2: a query without a coordinator does so.
+  QUERY_KEEPS_NEWER_ANSWER,
+  /// T1: the snapshot lies above a timestamp at which a shard has noted its provisional read.
+  SNAPSHOT_ABOVE_LEAST_CLOCK,
+  /// T5: the snapshot is taken from the versions that were read, not from the leaders' clocks.
+  SNAPSHOT_AT_NEWEST_VERSION,
+  /// T1: the rows of an index join are not noted in the timestamp cache.
+  JOINED_ROWS_NOT_NOTED,
+  /// R1: a shard follows entries to rows that it does not own.
+  JOIN_IGNORES_OWNERSHIP,
   /// An asynchronous read takes versions and intents from different states.
   READ_WITHOUT_SNAPSHOT,
   /// Prefetched versions are used although a later change has landed.
@@ -159,6 +171,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns the handover of locks.
   public boolean ofHandover() {
     return compareTo(HANDOVER_WHILE_SERVING) >= 0 && compareTo(HANDOVER_AFTER_TRANSFER) <= 0;
+  }
+
+  /// Returns whether it concerns provisional reads or index joins.
+  public boolean ofOneRoundReads() {
+    return compareTo(NEWER_ANSWER_KEPT) >= 0 && compareTo(JOIN_IGNORES_OWNERSHIP) <= 0;
   }
 
   /// Returns whether it concerns asynchronous reads or paging.

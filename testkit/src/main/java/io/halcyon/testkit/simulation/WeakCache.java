@@ -35,7 +35,11 @@ final class WeakCache implements ReadCache {
     boolean range = !span.isPoint();
     boolean lost =
         scene.weak(TxnWeakening.READS_NOT_NOTED)
-            || (range && scene.weak(TxnWeakening.RANGES_NOT_NOTED));
+            || (range && scene.weak(TxnWeakening.RANGES_NOT_NOTED))
+            || (scene.weak(TxnWeakening.JOINED_ROWS_NOT_NOTED)
+                && evaluating.get() instanceof Request.Read read
+                && read.join() != null
+                && !read.spans().contains(span));
     if (!lost && !forgets()) {
       cache.note(span, readAt, reader);
     }

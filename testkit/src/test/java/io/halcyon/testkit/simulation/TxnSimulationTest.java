@@ -150,6 +150,16 @@ class TxnSimulationTest {
   }
 
   @Test
+  void provisionalReadsAndIndexJoinsShowOneSnapshot() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runReadingInOneRound(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed " + seed + "\n" + end(TxnSimulation.runReadingInOneRound(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void asynchronousReadsAndPagingChangeNoResult() {
     for (long seed : seeds(IMPATIENT, FRESH / 5)) {
       assertThat(TxnSimulation.runWithSlowDisks(seed, Set.of(), false).violation())

@@ -46,6 +46,9 @@ class TxnWeakeningTest {
     if (weakening.ofHandover()) {
       return TxnSimulation.runHandingOver(seed, weakenings, false);
     }
+    if (weakening.ofOneRoundReads()) {
+      return TxnSimulation.runReadingInOneRound(seed, weakenings, false);
+    }
     if (weakening.ofSlowDisks()) {
       return TxnSimulation.runWithSlowDisks(seed, weakenings, false);
     }

@@ -84,10 +84,15 @@ final class Costs implements AutoCloseable {
     @Override
     public synchronized Consumer<Response> sent(Request request) {
       switch (request) {
-        case Request.Heartbeat _, Request.Touch _, Request.Resolve _, Request.Forget _, Request.Release _ -> {
+        case Request.Heartbeat _,
+            Request.Touch _,
+            Request.Resolve _,
+            Request.Forget _,
+            Request.Release _ -> {
           return _ -> {};
         }
-        case Request.Prepare _, Request.Commit _, Request.CommitOnePhase _, Request.Abort _ -> proposals++;
+        case Request.Prepare _, Request.Commit _, Request.CommitOnePhase _, Request.Abort _ ->
+            proposals++;
         default -> {}
       }
       calls.add(request);
@@ -98,14 +103,18 @@ final class Costs implements AutoCloseable {
     private synchronized void answered(int round, Response response) {
       roundTrips = Math.max(roundTrips, round);
       switch (response) {
-        case Response.Rows read -> read.rows().forEach(this::count);
+        case Response.Rows read -> {
+          read.rows().forEach(this::count);
+          read.joined().forEach(this::count);
+        }
         case Response.Locked locked -> locked.rows().forEach(this::count);
         default -> {}
       }
     }
 
     private void count(Row row) {
-      int index = ByteBuffer.wrap(row.key().bytes()).getShort(StoredKey.SQL_PREFIX_BYTES - Short.BYTES);
+      int index =
+          ByteBuffer.wrap(row.key().bytes()).getShort(StoredKey.SQL_PREFIX_BYTES - Short.BYTES);
       if (index == IndexDescriptor.PRIMARY) {
         rows++;
       } else {

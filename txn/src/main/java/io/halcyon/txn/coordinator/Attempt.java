@@ -25,6 +25,7 @@ final class Attempt {
   private final long givenReadAt;
   private WriteBuffer writes = new WriteBuffer();
   private final ReadSet reads;
+  private final JoinedRows joined = new JoinedRows();
   private final HeldLocks locks = new HeldLocks();
   // Of all attempts: locks outlive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
@@ -91,6 +92,10 @@ final class Attempt {
   @Nullable TxnRef ref() {
     Key fixed = anchor;
     return fixed == null ? null : new TxnRef(id(), fixed);
+  }
+
+  JoinedRows joined() {
+    return joined;
   }
 
   WriteBuffer writes() {

@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.Verdict;
@@ -12,7 +13,6 @@ import io.halcyon.txn.record.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,11 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One statement that reads without locking.
 ///
-/// The first leader that is asked assigns the snapshot if there is none yet, so it is asked alone;
-/// then all others at once.
+/// Without a snapshot, all shards read *provisionally* at their own clocks, and the least of these
+/// becomes the snapshot (docs/internals/two-phase-commit.md#choosing-the-snapshot). Where routing
+/// does not allow that, the first leader assigns the snapshot before the others are asked.
 final class ReadTask {
-  /// So many rows more than its share a shard is asked for at least: short scans take one round.
-  private static final int SCAN_ROWS_SPARE = 32;
 
   /// Own writes that are looked at to tell how many rows a shard is asked for.
   private static final int WRITES_COUNTED_MAX = 16_000;
@@ -51,6 +50,21 @@ final class ReadTask {
   private long version;
   private Then begin = _ -> {};
   private boolean asLocked;
+  private @Nullable IndexJoin join;
+  // The rows that came with the index entries of the statement before.
+  private Map<Key, Row> joined = Map.of();
+  // Answers that wait for the snapshot to be chosen.
+  private final List<Provisional> provisional = new ArrayList<>();
+
+  private record Provisional(Piece piece, Response response) {
+    long readAt() {
+      return switch (response) {
+        case Response.Rows rows -> rows.readAt();
+        case Response.Blocked blocked -> blocked.readAt();
+        default -> throw Unexpected.answer(Request.Read.class, response);
+      };
+    }
+  }
 
   /// What one shard is asked.
   private record Piece(ShardId shard, List<Span> spans, int limit, int limitEach, boolean reverse) {
@@ -72,9 +86,13 @@ final class ReadTask {
     begins(next -> get(next, get, locked));
     List<Key> keys = get.keys();
     bytesMax = get.bytesMax();
+    join = get.join();
+    found.putAll(joined);
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     for (Key key : keys) {
-      if (desk.attempt().writes().get(key) == null && !locked.containsKey(key)) {
+      if (desk.attempt().writes().get(key) == null
+          && !locked.containsKey(key)
+          && !joined.containsKey(key)) {
         byShard
             .computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>())
             .add(Span.point(key));
@@ -100,6 +118,8 @@ final class ReadTask {
     scanned.clear();
     consumed = 0;
     unsent.clear();
+    provisional.clear();
+    joined = desk.attempt().joined().take(desk.attempt().readAt());
     bytes = 0;
     open = 0;
   }
@@ -137,8 +157,8 @@ final class ReadTask {
     begins(next -> scan(next, scan));
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
     Collection<ShardId> shards = desk.routing().shardsOf(scan.span());
-    long share = scan.limit() / Math.max(1, shards.size());
-    int wanted = (int) Math.min(scan.limit(), share + share / 4 + SCAN_ROWS_SPARE);
+    int wanted = ShardScans.firstLimit(scan.limit(), shards.size());
+    join = ShardScans.join(scan.join(), scan.limit(), shards.size());
     for (ShardId shard : shards) {
       rest.put(shard, null);
       unsent.add(piece(shard, scan.span(), wanted, scan.reverse()));
@@ -150,7 +170,7 @@ final class ReadTask {
   /// each of its pages. Where they are dense, each round reads about as many as all before it.
   private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
     long near =
-        (long) rows + SCAN_ROWS_SPARE + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
+        (long) rows + ShardScans.ROWS_SPARE + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
     int deleted = desk.attempt().writes().deletedIn(span, reverse, near);
     int limit = (int) Math.min(Integer.MAX_VALUE, (long) rows + deleted);
     return new Piece(shard, List.of(span), limit, reverse);
@@ -164,7 +184,7 @@ final class ReadTask {
     sendNext(
         turn,
         next -> {
-          Span covered = covered(scan, rest);
+          Span covered = ShardScans.covered(scan, rest.values());
           Span part =
               scan.reverse()
                   ? new Span(covered.start(), unmerged.end())
@@ -177,6 +197,7 @@ final class ReadTask {
             return;
           }
           // Else a scan would hold all the rows that the transaction has deleted.
+          join = null;
           int before = found.size();
           found.keySet().removeIf(part::contains);
           consumed += before - found.size();
@@ -196,33 +217,9 @@ final class ReadTask {
         : !left.start().equals(covered.end());
   }
 
-  /// Returns the part of the span that every shard has told of.
-  private static Span covered(Statement.Scan scan, Map<ShardId, @Nullable Span> rest) {
-    Key start = scan.span().start();
-    Key end = scan.span().end();
-    for (Span left : rest.values()) {
-      if (left == null) {
-        continue;
-      }
-      Key leftEnd = left.end();
-      if (scan.reverse() && leftEnd != null) {
-        start = start.compareTo(leftEnd) < 0 ? leftEnd : start;
-      } else if (!scan.reverse()) {
-        end = end == null || left.start().compareTo(end) < 0 ? left.start() : end;
-      }
-    }
-    return new Span(start, end);
-  }
-
   /// Adds the rows of a part to the result; returns whether they end early, at the bound of bytes.
   private boolean merge(Span covered, Statement.Scan scan) {
-    Comparator<Row> ascending = Comparator.comparing(Row::key);
-    List<Row> rows =
-        found.values().stream()
-            // A range of a single key is read as a point, whose row may say that it is absent.
-            .filter(row -> row.version().exists() && covered.contains(row.key()))
-            .sorted(scan.reverse() ? ascending.reversed() : ascending)
-            .toList();
+    List<Row> rows = ShardScans.merged(found.values(), covered, scan.reverse());
     Attempt attempt = desk.attempt();
     WriteBuffer.Overlaid overlaid =
         attempt
@@ -287,6 +284,9 @@ final class ReadTask {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
       }
     }
+    int asked = byShard.values().stream().mapToInt(List::size).sum();
+    join =
+        ShardScans.join(ranges.join(), ranges.limit(), asked / Math.max(1, ranges.spans().size()));
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
     long pieceBytesMax = desk.routing().boundsRanges() ? desk.config().pieceBytesMax() : 0;
     byShard.forEach((shard, spans) -> {
@@ -381,14 +381,15 @@ final class ReadTask {
       }
       return;
     }
-    if (desk.attempt().readAt() == 0) {
+    boolean unassigned = desk.attempt().readAt() == 0;
+    if (unassigned && (unsent.size() == 1 || !desk.routing().readsInOneRound())) {
       if (open == 0) {
-        send(turn, unsent.remove(), pusher.pushed(), then);
+        send(turn, unsent.remove(), pusher.pushed(), false, then);
       }
       return;
     }
     while (!unsent.isEmpty()) {
-      send(turn, unsent.remove(), pusher.pushed(), then);
+      send(turn, unsent.remove(), pusher.pushed(), unassigned, then);
     }
   }
 
@@ -402,7 +403,7 @@ final class ReadTask {
     return true;
   }
 
-  private void send(Turn turn, Piece piece, List<Verdict> known, Then then) {
+  private void send(Turn turn, Piece piece, List<Verdict> known, boolean provisionally, Then then) {
     open++;
     Attempt attempt = desk.attempt();
     Request.Read read =
@@ -413,7 +414,9 @@ final class ReadTask {
             piece.limit(),
             piece.reverse(),
             known,
-            piece.limitEach());
+            piece.limitEach(),
+            provisionally,
+            desk.routing().readsInOneRound() ? join : null);
     desk.calls()
         .send(
             turn,
@@ -424,17 +427,53 @@ final class ReadTask {
               @Override
               public void answered(Turn next, Response response) {
                 open--;
-                ReadTask.this.answered(next, piece, known, response, then);
+                if (!provisionally) {
+                  take(next, piece, known, response, then);
+                  return;
+                }
+                provisional.add(new Provisional(piece, response));
+                if (open == 0 || attempt.readAt() != 0) {
+                  chooseSnapshot(next, then);
+                }
               }
 
               @Override
               public boolean again(Turn next) {
-                return !beginsAnew(next);
+                if (beginsAnew(next)) {
+                  return false;
+                }
+                // Only a chosen snapshot is protected from garbage collection during an outage.
+                if (!provisional.isEmpty()) {
+                  chooseSnapshot(next, then);
+                }
+                return desk.busy();
               }
             });
   }
 
-  private void take(Turn turn, Piece piece, Response.Rows rows, Then then) {
+  /// Takes the provisional answers that hold at the snapshot, and asks the other shards again.
+  private void chooseSnapshot(Turn turn, Then then) {
+    Attempt attempt = desk.attempt();
+    if (attempt.readAt() == 0) {
+      attempt.readAt(provisional.stream().mapToLong(Provisional::readAt).min().orElseThrow());
+    }
+    long at = attempt.readAt();
+    for (int i = 0; i < provisional.size() && desk.busy(); i++) {
+      Piece piece = provisional.get(i).piece();
+      switch (provisional.get(i).response()) {
+        case Response.Rows rows when rows.holdsAt(at) -> takeRows(turn, piece, rows);
+        case Response.Blocked blocked ->
+            take(turn, piece, pusher.pushed(), new Response.Blocked(at, blocked.by()), then);
+        default -> unsent.add(piece);
+      }
+    }
+    provisional.clear();
+    sendNext(turn, then);
+  }
+
+  private void takeRows(Turn turn, Piece piece, Response.Rows rows) {
+    rows.rows().forEach(row -> found.put(row.key(), row));
+    desk.attempt().joined().add(rows.joined(), desk.attempt().readAt());
     boolean keys = piece.limit() == 0;
     if (!rows.rest().isEmpty() && keys) {
       // As much as fits into one answer; the shard has the rest as well.
@@ -452,16 +491,14 @@ final class ReadTask {
               Answer.Reason.INVALID,
               "the values exceed " + bytesMax + " bytes; get fewer keys at once",
               null));
-      return;
     }
-    sendNext(turn, then);
   }
 
-  private void answered(Turn turn, Piece piece, List<Verdict> known, Response response, Then then) {
+  private void take(Turn turn, Piece piece, List<Verdict> known, Response response, Then then) {
     if (response instanceof Response.Rows rows) {
       desk.attempt().readAt(rows.readAt());
-      rows.rows().forEach(row -> found.put(row.key(), row));
-      take(turn, piece, rows, then);
+      takeRows(turn, piece, rows);
+      sendNext(turn, then);
     } else if (response instanceof Response.Blocked blocked) {
       // The snapshot is what the first leader has read at, also if it could not finish.
       desk.attempt().readAt(blocked.readAt());
@@ -473,7 +510,7 @@ final class ReadTask {
             open--;
             List<Verdict> all = new ArrayList<>(known);
             all.addAll(verdicts);
-            send(next, piece, all, then);
+            send(next, piece, all, false, then);
             sendNext(next, then);
           });
     } else {

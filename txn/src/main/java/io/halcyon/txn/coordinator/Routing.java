@@ -13,6 +13,12 @@ public interface Routing {
   /// Returns every shard that may hold keys of the span; for a point the one of its key.
   List<ShardId> shardsOf(Span span);
 
+  /// Returns whether provisional reads and index joins are used. Shards must know them, and the
+  /// moment at which a key expires must not matter: an answer does not tell it.
+  default boolean readsInOneRound() {
+    return false;
+  }
+
   /// Returns whether shards lay the writes that come with a decision (`Request.Commit`); a node of
   /// an earlier release would lose them.
   default boolean writesWithDecision() {

@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
@@ -22,9 +23,17 @@ public sealed interface Statement {
 
   /// Reads keys. Answer: `Rows`; `Failed` with `INVALID` if their values are larger than
   /// `bytesMax`, and the transaction goes on.
-  record Get(List<Key> keys, long bytesMax, Validation validation) implements Statement {
+  ///
+  /// @param join if the keys are index entries, has shards send their rows along. A `Get` that
+  ///   follows takes these without a request, and only then do they count as read
+  record Get(List<Key> keys, long bytesMax, Validation validation, @Nullable IndexJoin join)
+      implements Statement {
     public Get {
       keys = List.copyOf(keys);
+    }
+
+    public Get(List<Key> keys, long bytesMax, Validation validation) {
+      this(keys, bytesMax, validation, null);
     }
 
     public Get(List<Key> keys, long bytesMax) {
@@ -43,9 +52,21 @@ public sealed interface Statement {
   /// @param validated whether the commit is to check that it is unchanged, whatever the isolation
   /// @param whole whether all of the range counts as read, because the session reads the rest by
   ///   other means at the same snapshot: all its shards have taken note of it
+  /// @param join as in `Get`
   record Scan(
-      Span span, int limit, boolean reverse, long bytesMax, boolean validated, boolean whole)
+      Span span,
+      int limit,
+      boolean reverse,
+      long bytesMax,
+      boolean validated,
+      boolean whole,
+      @Nullable IndexJoin join)
       implements Statement {
+    public Scan(
+        Span span, int limit, boolean reverse, long bytesMax, boolean validated, boolean whole) {
+      this(span, limit, reverse, bytesMax, validated, whole, null);
+    }
+
     public Scan(Span span, int limit, boolean reverse, long bytesMax, boolean validated) {
       this(span, limit, reverse, bytesMax, validated, false);
     }
@@ -68,8 +89,19 @@ public sealed interface Statement {
   /// @param limitEach most rows of each range: the others are not wanted. What is left of a range
   ///   counts anew
   /// @param validated as in `Scan`
-  record Ranges(List<Span> spans, int limit, int limitEach, boolean reverse, boolean validated)
+  /// @param join as in `Get`
+  record Ranges(
+      List<Span> spans,
+      int limit,
+      int limitEach,
+      boolean reverse,
+      boolean validated,
+      @Nullable IndexJoin join)
       implements Statement {
+    public Ranges(List<Span> spans, int limit, int limitEach, boolean reverse, boolean validated) {
+      this(spans, limit, limitEach, reverse, validated, null);
+    }
+
     public Ranges {
       spans = List.copyOf(spans);
       if (limit < 1 || limitEach < 1) {

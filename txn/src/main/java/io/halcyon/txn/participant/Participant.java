@@ -84,6 +84,7 @@ public final class Participant {
       ShardState state,
       ReadCache cache,
       Patcher patcher,
+      RowLocator locator,
       LockTable locks) {
     this.locks = locks;
     this.config = config;
@@ -95,7 +96,7 @@ public final class Participant {
     this.resolver = new Resolver(scene, this::unlocked);
     this.validator = new Validator(scene);
     this.pager = new IntentPager(scene, resolver);
-    this.reader = new Reader(scene, resolver, validator);
+    this.reader = new Reader(scene, resolver, validator, locator);
     this.writer = new Writer(scene, anchor, reader, validator, this::unlocked);
   }
 

@@ -1,10 +1,13 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
+import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import java.nio.ByteBuffer;
@@ -13,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads under C1, in its order: note in the cache, wait for writes in flight at or below, see that
@@ -25,12 +29,17 @@ final class Reader {
   /// Of more ranges than this, neighbours in one index are noted as one, which is cheaper.
   private static final int NOTED_APART_MAX = 32;
 
+  /// More bytes of entries are not followed, so that entries and rows fit into one message.
+  private static final long JOINED_ENTRY_BYTES_MAX = 256 << 10;
+
   private final Scene scene;
+  private final RowLocator locator;
   private final Validator validator;
   private final Resolver resolver;
   private long keysPinnedUpTo;
 
-  Reader(Scene scene, Resolver resolver, Validator validator) {
+  Reader(Scene scene, Resolver resolver, Validator validator, RowLocator locator) {
+    this.locator = locator;
     this.validator = validator;
     this.scene = scene;
     this.resolver = resolver;
@@ -47,6 +56,15 @@ final class Reader {
       return wait;
     }
     scene.intents().learn(read.known());
+    fetch(turn, call, read, (later, found) -> join(later, call, read, found));
+    return Turn.SETTLED;
+  }
+
+  /// Makes an admitted read, and passes on its result in this turn or a later one.
+  private void fetch(
+      Turn turn, Call call, Request.Read read, BiConsumer<Turn, RowReader.Result> then) {
+    long readAt = call.readAt;
+    TxnId own = read.reader();
     Map<Span, Span> intents = new HashMap<>();
     for (Span span : read.spans()) {
       Span part = scene.intents().narrow(span, readAt, own);
@@ -57,17 +75,34 @@ final class Reader {
     var admitted =
         new RowReader.Admitted(
             read, readAt, scene.intents().verdicts(read.known(), readAt), intents);
-    RowReader.Result result = inTurn(admitted);
+    BiConsumer<Turn, RowReader.Result> done =
+        (later, found) -> {
+          found
+              .decidedHere()
+              .forEach(
+                  (txn, decided) -> resolver.settle(later, txn, decided.outcome(), decided.keys()));
+          then.accept(later, found);
+        };
+    RowReader.Result result;
+    try {
+      result = inTurn(admitted);
+    } catch (HalcyonException e) {
+      // The garbage horizon may pass a read between its entries and their rows.
+      if (!(e.failure() instanceof Failure.OutOfRange)) {
+        throw e;
+      }
+      turn.refuse(call, e.failure());
+      return;
+    }
     if (result == null) {
       AsyncRead.start(
           turn,
           snapshot -> new RowReader(snapshot, admitted).read(),
-          (later, found) -> answer(later, call, found),
+          done,
           (later, failure) -> later.refuse(call, failure));
     } else {
-      answer(turn, call, result);
+      done.accept(turn, result);
     }
-    return Turn.SETTLED;
   }
 
   /// Returns null if the read is long, or needs a snapshot or the disk.
@@ -83,11 +118,49 @@ final class Reader {
     }
   }
 
-  private void answer(Turn turn, Call call, RowReader.Result result) {
-    result
-        .decidedHere()
-        .forEach((txn, decided) -> resolver.settle(turn, txn, decided.outcome(), decided.keys()));
-    turn.reply(call, result.response(), result.shown());
+  /// Adds the rows of an index join, if there is one, and answers. The rows are a second read at
+  /// the same timestamp that never waits or pushes: the coordinator asks for what is left out.
+  private void join(Turn turn, Call call, Request.Read read, RowReader.Result found) {
+    if (!(found.response() instanceof Response.Rows entries)) {
+      turn.reply(call, found.response(), found.shown());
+      return;
+    }
+    List<Span> points = joinable(read.join(), entries);
+    if (points.isEmpty()) {
+      turn.reply(call, answer(read, entries, List.of(), found.shown()), found.shown());
+      return;
+    }
+    TxnId own = read.reader();
+    note(points, call.readAt, own == null ? null : own.owner());
+    fetch(
+        turn,
+        call,
+        new Request.Read(own, call.readAt, points, 0, false, read.known()),
+        (later, rows) -> {
+          List<Row> joined = rows.response() instanceof Response.Rows all ? all.rows() : List.of();
+          long shown = Math.max(found.shown(), rows.shown());
+          later.reply(call, answer(read, entries, joined, shown), shown);
+        });
+  }
+
+  /// Returns the entries' rows that this shard owns and that have no write in flight.
+  private List<Span> joinable(@Nullable IndexJoin join, Response.Rows entries) {
+    if (join == null
+        || entries.rows().size() > join.entriesMax()
+        || entries.rowBytes() > JOINED_ENTRY_BYTES_MAX) {
+      return List.of();
+    }
+    List<Row> present = Lists.filter(entries.rows(), entry -> entry.version().exists());
+    List<Row> first = present.subList(0, Math.min(present.size(), join.rowsMax()));
+    return Lists.filter(
+        Lists.map(locator.ownedRows(join.mapping(), first), Span::point),
+        point -> scene.flights().busy(point, entries.readAt()) == null);
+  }
+
+  private static Response.Rows answer(
+      Request.Read read, Response.Rows rows, List<Row> joined, long shown) {
+    return new Response.Rows(
+        rows.readAt(), rows.rows(), rows.rest(), joined, read.provisional() ? shown : 0);
   }
 
   /// Notes a read and returns what it must wait for.

@@ -57,6 +57,9 @@ public sealed interface Request {
   /// @param known what the coordinator has learned by pushing
   /// @param limitEach most rows of each range: the others are not wanted; 0 for all. A leader of an
   ///   earlier release does not know it and returns more
+  /// @param provisional whether other shards choose timestamps at the same time, so that the answer
+  ///   must say from when on it holds
+  /// @param join null unless the spans hold index entries whose rows are wanted, too
   record Read(
       @Nullable TxnId reader,
       long readAt,
@@ -64,11 +67,25 @@ public sealed interface Request {
       int limit,
       boolean reverse,
       List<Verdict> known,
-      int limitEach)
+      int limitEach,
+      boolean provisional,
+      @Nullable IndexJoin join)
       implements Request {
     public Read {
       spans = List.copyOf(spans);
       known = List.copyOf(known);
+    }
+
+    /// Of the spans alone, at a timestamp that is final.
+    public Read(
+        @Nullable TxnId reader,
+        long readAt,
+        List<Span> spans,
+        int limit,
+        boolean reverse,
+        List<Verdict> known,
+        int limitEach) {
+      this(reader, readAt, spans, limit, reverse, known, limitEach, false, null);
     }
 
     /// Of all rows of each range.

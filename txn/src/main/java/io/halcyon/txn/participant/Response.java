@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Response {
   /// Returns the bytes of the keys and values of the rows that it has.
   default long rowBytes() {
-    List<Row> rows =
-        switch (this) {
-          case Rows read -> read.rows();
-          case Locked locked -> locked.rows();
-          default -> List.of();
-        };
+    return switch (this) {
+      case Rows read -> bytes(read.rows()) + bytes(read.joined());
+      case Locked locked -> bytes(locked.rows());
+      default -> 0;
+    };
+  }
+
+  private static long bytes(List<Row> rows) {
     long bytes = 0;
     for (Row row : rows) {
       bytes += row.bytes();
@@ -32,10 +34,24 @@ public sealed interface Response {
   /// @param rows of each point its row, absent or not, and the existing rows of ranges, in the
   ///   order asked
   /// @param rest what was not read because of the limit, or of the answer's size
-  record Rows(long readAt, List<Row> rows, List<Span> rest) implements Response {
+  /// @param joined the rows of an {@link IndexJoin}, read as points at `readAt`
+  /// @param unchangedSince of a provisional read: the answer is the same at every timestamp from
+  ///   this one to `readAt`. Otherwise 0, without meaning
+  record Rows(long readAt, List<Row> rows, List<Span> rest, List<Row> joined, long unchangedSince)
+      implements Response {
     public Rows {
       rows = List.copyOf(rows);
       rest = List.copyOf(rest);
+      joined = List.copyOf(joined);
+    }
+
+    public Rows(long readAt, List<Row> rows, List<Span> rest) {
+      this(readAt, rows, rest, List.of(), 0);
+    }
+
+    /// Returns whether the answer to a provisional read is also the answer at `timestamp`.
+    public boolean holdsAt(long timestamp) {
+      return timestamp == readAt || (unchangedSince <= timestamp && timestamp < readAt);
     }
   }
 

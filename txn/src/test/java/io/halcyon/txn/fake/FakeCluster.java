@@ -140,6 +140,7 @@ public final class FakeCluster implements Routing {
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
   private boolean lockModes;
+  private boolean oneRoundReads;
 
   private record Place(ShardId shard, long call) {}
 
@@ -282,6 +283,16 @@ public final class FakeCluster implements Routing {
   @Override
   public boolean writesWithDecision() {
     return !ofFirstLevel;
+  }
+
+  /// From now on shards know provisional reads and index joins.
+  public void readInOneRound() {
+    oneRoundReads = true;
+  }
+
+  @Override
+  public boolean readsInOneRound() {
+    return oneRoundReads;
   }
 
   /// From now on shards know all lock modes.

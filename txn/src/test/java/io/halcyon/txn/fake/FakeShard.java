@@ -14,12 +14,15 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Value;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A shard with one replica: a participant, its state, its bound; new terms on demand.
@@ -62,6 +65,7 @@ public final class FakeShard {
             state,
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
             FakeShard::appended,
+            (_, entries) -> namedRows(entries),
             LockTable.seeded(term << 32));
   }
 
@@ -195,6 +199,18 @@ public final class FakeShard {
     propose.changes().forEach(state::apply);
     bound.applied(term, bound.next(propose.latest(), millis));
     step(new Input.Landed(propose.proposal(), true));
+  }
+
+  /// An entry's value is the key of its row, which is on its shard if they begin alike.
+  private static List<Key> namedRows(List<Row> entries) {
+    List<Key> owned = new ArrayList<>();
+    for (Row entry : entries) {
+      byte[] row = Objects.requireNonNull(entry.version().value()).bytes();
+      if (row[0] == entry.key().bytes()[0]) {
+        owned.add(new Key(row));
+      }
+    }
+    return owned;
   }
 
   /// A patch is appended; an empty one goes with nothing.

@@ -1,0 +1,63 @@
+package io.halcyon.txn.coordinator;
+
+import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How the scan of one range is divided among shards, and what their pages add up to. Stateless.
+final class ShardScans {
+  /// So many rows more than its share a shard is asked for at least: short scans take one round.
+  static final int ROWS_SPARE = 32;
+
+  private ShardScans() {}
+
+  /// Returns how many rows each shard is asked for at first.
+  static int firstLimit(int limit, int shards) {
+    long share = limit / Math.max(1, shards);
+    return (int) Math.min(limit, share + share / 4 + ROWS_SPARE);
+  }
+
+  /// Returns the index join for each shard. One that has more than its share of the entries cannot
+  /// know which of them come first overall, so it sends no rows.
+  static @Nullable IndexJoin join(@Nullable IndexJoin join, int limit, int shards) {
+    return join == null || shards <= 1
+        ? join
+        : new IndexJoin(join.mapping(), join.rowsMax(), Math.ceilDiv(limit, shards));
+  }
+
+  /// Returns the part of the span that every shard has read.
+  ///
+  /// @param rests what each shard has left; null for nothing
+  static Span covered(Statement.Scan scan, Collection<@Nullable Span> rests) {
+    Key start = scan.span().start();
+    Key end = scan.span().end();
+    for (Span left : rests) {
+      if (left == null) {
+        continue;
+      }
+      Key leftEnd = left.end();
+      if (scan.reverse() && leftEnd != null) {
+        start = start.compareTo(leftEnd) < 0 ? leftEnd : start;
+      } else if (!scan.reverse()) {
+        end = end == null || left.start().compareTo(end) < 0 ? left.start() : end;
+      }
+    }
+    return new Span(start, end);
+  }
+
+  /// Returns the rows within a span, in the order of the scan.
+  static List<Row> merged(Collection<Row> found, Span covered, boolean reverse) {
+    List<Row> rows = new ArrayList<>(found);
+    // A range of a single key is read as a point, whose row may say that it is absent.
+    rows.removeIf(row -> !row.version().exists() || !covered.contains(row.key()));
+    Comparator<Row> ascending = Comparator.comparing(Row::key);
+    rows.sort(reverse ? ascending.reversed() : ascending);
+    return rows;
+  }
+}

@@ -1,0 +1,164 @@
+package io.halcyon.txn.coordinator;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The reads of a transaction that never writes or locks, as long as each takes one round of
+/// requests. It has no id, read set or write buffer, and neither retries nor pushes. A read that
+/// needs more is left to a {@link Coordinator} that begins at {@link #readAt}.
+///
+/// Owned by one thread, except `readAt`.
+public final class SnapshotReader {
+  /// More bytes of keys are left to a coordinator, which splits them into messages.
+  private static final long KEY_BYTES_MAX = 256 << 10;
+
+  private final Routing routing;
+  private final JoinedRows joined = new JoinedRows();
+  private volatile long readAt;
+
+  public SnapshotReader(Routing routing) {
+    this.routing = routing;
+  }
+
+  /// One read: requests that are sent at once, perhaps none.
+  public final class Round {
+    private final List<Effect.Send> sends;
+    private final Function<List<Response.Rows>, @Nullable List<Row>> merge;
+    private final long bytesMax;
+
+    private Round(
+        List<Effect.Send> sends,
+        Function<List<Response.Rows>, @Nullable List<Row>> merge,
+        long bytesMax) {
+      this.sends = sends;
+      this.merge = merge;
+      this.bytesMax = bytesMax;
+    }
+
+    public List<Effect.Send> sends() {
+      return sends;
+    }
+
+    /// Returns the result; null if a coordinator has to make the read again.
+    ///
+    /// @param responses one for each request; null for a request that failed
+    public Answer.@Nullable Rows finish(List<@Nullable Response> responses) {
+      List<Response.Rows> pages = new ArrayList<>(responses.size());
+      long least = readAt;
+      for (Response response : responses) {
+        if (!(response instanceof Response.Rows page)) {
+          return null;
+        }
+        pages.add(page);
+        least = least == 0 ? page.readAt() : Math.min(least, page.readAt());
+      }
+      readAt = least;
+      List<Row> rows = Lists.any(pages, page -> !page.holdsAt(readAt)) ? null : merge.apply(pages);
+      if (rows == null || ReadTask.size(rows) > bytesMax) {
+        return null;
+      }
+      pages.forEach(page -> joined.add(page.joined(), readAt));
+      return new Answer.Rows(readAt, rows);
+    }
+  }
+
+  /// Returns the snapshot; 0 as long as there is none.
+  public long readAt() {
+    return readAt;
+  }
+
+  /// Begins a read; returns null if it needs a coordinator.
+  public @Nullable Round start(Statement statement) {
+    Map<Key, Row> known = joined.take(readAt);
+    return switch (statement) {
+      case Statement.Get get -> get(get, known);
+      case Statement.Scan scan -> scan(scan);
+      default -> null;
+    };
+  }
+
+  private @Nullable Round get(Statement.Get get, Map<Key, Row> known) {
+    Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
+    long bytes = 0;
+    for (Key key : get.keys()) {
+      if (!known.containsKey(key)) {
+        bytes += Pieces.size(key);
+        byShard.computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>()).add(Span.point(key));
+      }
+    }
+    List<Effect.Send> sends = sends(byShard, 0, false, get.join());
+    return sends == null || bytes > KEY_BYTES_MAX
+        ? null
+        : new Round(sends, pages -> points(get.keys(), known, pages), get.bytesMax());
+  }
+
+  private static @Nullable List<Row> points(
+      List<Key> keys, Map<Key, Row> known, List<Response.Rows> pages) {
+    if (Lists.any(pages, page -> !page.rest().isEmpty())) {
+      return null;
+    }
+    if (known.isEmpty() && pages.size() == 1) {
+      return pages.getFirst().rows();
+    }
+    Map<Key, Row> found = new HashMap<>(known);
+    pages.forEach(page -> page.rows().forEach(row -> found.put(row.key(), row)));
+    return Lists.map(keys, key -> Objects.requireNonNull(found.get(key)));
+  }
+
+  private @Nullable Round scan(Statement.Scan scan) {
+    Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
+    routing.shardsOf(scan.span()).forEach(shard -> byShard.put(shard, List.of(scan.span())));
+    List<Effect.Send> sends =
+        sends(
+            byShard,
+            ShardScans.firstLimit(scan.limit(), byShard.size()),
+            scan.reverse(),
+            ShardScans.join(scan.join(), scan.limit(), byShard.size()));
+    return sends == null ? null : new Round(sends, pages -> range(scan, pages), scan.bytesMax());
+  }
+
+  private static @Nullable List<Row> range(Statement.Scan scan, List<Response.Rows> pages) {
+    List<Row> found = new ArrayList<>();
+    List<@Nullable Span> rests = new ArrayList<>();
+    for (Response.Rows page : pages) {
+      found.addAll(page.rows());
+      rests.addAll(page.rest());
+    }
+    List<Row> rows = ShardScans.merged(found, ShardScans.covered(scan, rests), scan.reverse());
+    if (rows.size() >= scan.limit()) {
+      return rows.subList(0, scan.limit());
+    }
+    return rests.isEmpty() ? rows : null;
+  }
+
+  /// Returns null if one shard has to assign the snapshot before the others are asked.
+  private @Nullable List<Effect.Send> sends(
+      Map<ShardId, List<Span>> byShard, int limit, boolean reverse, @Nullable IndexJoin wanted) {
+    boolean provisional = readAt == 0 && byShard.size() > 1;
+    if (provisional && !routing.readsInOneRound()) {
+      return null;
+    }
+    IndexJoin join = routing.readsInOneRound() ? wanted : null;
+    List<Effect.Send> sends = new ArrayList<>(byShard.size());
+    byShard.forEach((shard, spans) -> {
+      var read =
+          new Request.Read(null, readAt, spans, limit, reverse, List.of(), 0, provisional, join);
+      sends.add(new Effect.Send(sends.size(), shard, read));
+    });
+    return sends;
+  }
+}
