@@ -13,10 +13,12 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
+import io.halcyon.txn.participant.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,7 @@ class AccessAuditIT {
     sql.update("CREATE TABLE copied AS TABLE orders");
     sql.update("CREATE USER alice PASSWORD 'a'");
     sql.update("GRANT INSERT ON orders TO alice");
+    sql.update("GRANT SELECT ON copied TO alice");
     sql.update("GRANT WRITE ON KEYS 'carts/' TO alice");
     Path authority = cluster.directory().resolve("certificates").resolve("ca.crt");
     try (HalcyonClient alice =
@@ -47,6 +50,17 @@ class AccessAuditIT {
             .build()) {
       alice.sql().update("INSERT INTO orders VALUES (1, 'confidential')");
       assertThatThrownBy(() -> alice.sql().query("SELECT * FROM orders")).isNotNull();
+      List<Request> sent = new CopyOnWriteArrayList<>();
+      cluster
+          .router()
+          .observe(request -> {
+            sent.add(request);
+            return _ -> {};
+          });
+      assertThat(alice.sql().query("SELECT * FROM copied")).isEmpty();
+      assertThat(sent)
+          .as("read without a coordinator")
+          .anyMatch(request -> request instanceof Request.Read read && read.reader() == null);
       alice.put("carts/4711", "confidential");
       assertThatThrownBy(() -> alice.get("salaries/bob")).isNotNull();
     }
@@ -77,6 +91,7 @@ class AccessAuditIT {
 
       String alice = "user=alice from=127.0.0.1 did=";
       assertThat(told)
+          .anyMatch(line -> line.startsWith(alice + "SELECT object=public.copied allowed=true"))
           .anyMatch(line -> line.startsWith(alice + "INSERT object=public.orders allowed=true"))
           .anyMatch(line -> line.startsWith(alice + "SELECT object=public.orders allowed=false"))
           .anyMatch(line -> line.startsWith(alice + "WRITE object=keys 'carts/' allowed=true"))

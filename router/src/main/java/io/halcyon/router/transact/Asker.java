@@ -85,7 +85,7 @@ final class Asker {
     await(CompletableFuture.runAsync(task, driver.strand()::execute));
   }
 
-  private static Failure cancellation() {
+  static Failure cancellation() {
     return new Failure.Unavailable("the statement was cancelled");
   }
 

@@ -97,6 +97,13 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public StorageTransaction beginQuery() {
+    awaitRouting();
+    transactions.admit();
+    return new QuerySnapshot(transactions, bulk);
+  }
+
+  @Override
   public StorageTransaction beginAt(long timestamp) {
     return begin(TransactionMode.LOOK, timestamp, TransactionStorage::noShare);
   }
@@ -147,6 +154,7 @@ public final class TransactionStorage implements Storage {
     Origin origin = new Origin("", "sql", isolation, readOnly, OpenSession.ofThread());
     TransactionDriver driver = transactions.begin(strand, settings, start, origin);
     driver.nameless();
+    driver.ofSql();
     return new StoredTransaction(transactions, driver, bulk, shares);
   }
 

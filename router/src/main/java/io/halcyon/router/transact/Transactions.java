@@ -81,6 +81,8 @@ public final class Transactions {
   private final AtomicLong bufferedBytes = new AtomicLong();
   private final ConcurrentMap<Owner, TransactionDriver> open = new ConcurrentHashMap<>();
   private final Set<TransactionSession> sessions = ConcurrentHashMap.newKeySet();
+  // Autocommit queries that have begun to read and have no coordinator.
+  private final Set<QuerySnapshot> queries = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile boolean draining;
@@ -164,7 +166,7 @@ public final class Transactions {
 
   /// Returns how many transactions are under way, those included that are being cleaned up.
   public int count() {
-    return open.size();
+    return open.size() + queries.size();
   }
 
   /// Returns how many bytes of writes are buffered.
@@ -178,19 +180,36 @@ public final class Transactions {
         0, dispatcher.nowNanos() + config.callTimeout().toNanos(), _ -> then.run(), failed);
   }
 
+  /// @throws HalcyonException if no transaction may begin now
+  void admit() {
+    if (draining) {
+      throw new HalcyonException(shuttingDown());
+    }
+    if (count() >= config.openMax()) {
+      throw new HalcyonException(
+          new Failure.Overloaded(
+              "the router has " + config.openMax() + " open transactions", RETRY_AFTER));
+    }
+  }
+
+  void register(QuerySnapshot query) {
+    queries.add(query);
+    keepTicking();
+  }
+
+  void unregister(QuerySnapshot query) {
+    queries.remove(query);
+    if (draining) {
+      signalIfEmpty();
+    }
+  }
+
   /// Begins a transaction; keys can be located.
   ///
   /// @throws HalcyonException if that is refused
   TransactionDriver begin(
       Strand strand, CoordinatorConfig settings, Coordinator.Start start, Origin origin) {
-    if (draining) {
-      throw new HalcyonException(shuttingDown());
-    }
-    if (open.size() >= config.openMax()) {
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "the router has " + config.openMax() + " open transactions", RETRY_AFTER));
-    }
+    admit();
     RequestId request = start.request();
     if (request.createdMillis() < clock.millis() - config.retryWindow().toMillis()) {
       throw new HalcyonException(
@@ -201,6 +220,12 @@ public final class Transactions {
       throw new HalcyonException(
           new Failure.Invalid("the request is dated in the future: check the client's clock"));
     }
+    return beginAdmitted(strand, settings, start, origin);
+  }
+
+  /// Starts the coordinator of a transaction that was [admitted][#admit] before.
+  TransactionDriver beginAdmitted(
+      Strand strand, CoordinatorConfig settings, Coordinator.Start start, Origin origin) {
     RingRouting routing = new RingRouting(view());
     Coordinator coordinator =
         new Coordinator(
@@ -278,7 +303,11 @@ public final class Transactions {
   void left(TransactionDriver driver, long buffered) {
     free(buffered);
     open.remove(driver.coordinator().id().owner(), driver);
-    if (open.isEmpty()) {
+    signalIfEmpty();
+  }
+
+  private void signalIfEmpty() {
+    if (count() == 0) {
       synchronized (empty) {
         empty.notifyAll();
       }
@@ -313,9 +342,10 @@ public final class Transactions {
   }
 
   private void tick() {
+    queries.forEach(QuerySnapshot::tick);
     open.values().forEach(driver -> driver.strand().execute(driver::tick));
     ticking.set(false);
-    if (!open.isEmpty()) {
+    if (count() > 0) {
       keepTicking();
     }
   }
@@ -419,7 +449,7 @@ public final class Transactions {
   public boolean awaitEnd(Duration patience) {
     long until = clock.monotonicNanos() + patience.toNanos();
     synchronized (empty) {
-      while (!open.isEmpty()) {
+      while (count() > 0) {
         long left = TimeUnit.NANOSECONDS.toMillis(until - clock.monotonicNanos());
         if (left <= 0) {
           return false;

@@ -21,6 +21,8 @@ final class CachedStatement implements Prepared {
   private final PreparedStatement first;
   private PreparedStatement latest;
   private boolean unbound;
+  // Of `latest`; null until it is asked for.
+  private @Nullable Boolean pureQuery;
 
   CachedStatement(PreparedStatement first) {
     this.first = first;
@@ -37,6 +39,14 @@ final class CachedStatement implements Prepared {
     return latest;
   }
 
+  /// See {@link PreparedStatement#isPureQuery}.
+  boolean isPureQuery() {
+    if (pureQuery == null) {
+      pureQuery = latest.isPureQuery();
+    }
+    return pureQuery;
+  }
+
   /// Returns what it means now.
   ///
   /// @param binder prepares a statement with the given types of parameters
@@ -46,6 +56,7 @@ final class CachedStatement implements Prepared {
       BiFunction<Statement, List<SqlType>, PreparedStatement> binder) {
     if (!latest.fits(catalog, context)) {
       unbound = true;
+      pureQuery = null;
       latest = binder.apply(first.statement(), first.parameters());
     }
     unbound = false;

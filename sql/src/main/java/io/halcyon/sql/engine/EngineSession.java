@@ -72,6 +72,9 @@ public interface EngineSession extends AutoCloseable {
   /// The transaction under way will have one statement, and commit if that succeeds.
   void standsAlone();
 
+  /// Says that the transaction ends with the next statement that is executed. It changes no result.
+  default void endsWithNext() {}
+
   /// The next transaction does again what has lost to another.
   void runsAgain();
 

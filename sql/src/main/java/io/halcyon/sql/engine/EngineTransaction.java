@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +45,12 @@ public final class EngineTransaction {
   private final CatalogEdit edit;
   private final ObjectIds ids;
   private final StoredTables tables;
-  private final Changes changes;
-  private final OwnDrafts drafts;
+
   private final OwnGates gates;
   private final Confirmation confirmation;
+  // Both are made when first needed, which a query never does.
+  private @Nullable Changes changes;
+  private @Nullable OwnDrafts drafts;
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
@@ -71,20 +74,12 @@ public final class EngineTransaction {
     this.committed = temporary.over(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
     this.ids = new ObjectIds(engine.storage());
-    this.drafts = new OwnDrafts(engine);
+
     this.gates = new OwnGates(engine, storage::locking);
     this.confirmation = new Confirmation(storage, this::adopt);
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.tables.searchAside(this::aside);
-    this.changes =
-        new Changes(
-            storage,
-            this::snapshot,
-            this::written,
-            tables,
-            mode.isolation(),
-            new Deferrals(() -> engine.memory().statement(() -> false)));
   }
 
   /// Returns the layout of a table that is read.
@@ -148,14 +143,14 @@ public final class EngineTransaction {
   void savepoint(String name) {
     storage.savepoint(name);
     edit.savepoint(name);
-    changes.deferrals().savepoint(name);
+    changes().deferrals().savepoint(name);
   }
 
   void rollbackTo(String name) {
     edit.requireSavepoint(name);
     storage.rollbackTo(name);
     edit.rollbackTo(name);
-    changes.deferrals().rollbackTo(name);
+    changes().deferrals().rollbackTo(name);
     catalogChanged();
   }
 
@@ -163,7 +158,7 @@ public final class EngineTransaction {
     edit.requireSavepoint(name);
     storage.release(name);
     edit.release(name);
-    changes.deferrals().release(name);
+    changes().deferrals().release(name);
   }
 
   /// A statement begins: it goes by the newest catalog that is known at its snapshot.
@@ -179,7 +174,7 @@ public final class EngineTransaction {
       var _ = storage.validateReads(false);
     }
     if (readsAnew()) {
-      if (mode.readOnly() && changes.touched().isEmpty()) {
+      if (mode.readOnly() && changes().touched().isEmpty()) {
         storage.forgetTables();
       }
       if (!storage.sheltered()) {
@@ -266,7 +261,7 @@ public final class EngineTransaction {
   /// Returns whether others may write to a table meanwhile, and the transaction has not.
   boolean leavesToOthers(int table) {
     return isShared(committed.snapshot(), table)
-        && !changes.touched().contains(table)
+        && !changes().touched().contains(table)
         && !gates.hasClosed(Gates.ofWriters(List.of(table)));
   }
 
@@ -346,7 +341,7 @@ public final class EngineTransaction {
     requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
     storage.giveUpClaims();
-    drafts.publish(edit.snapshot(), storage);
+    drafts().publish(edit.snapshot(), storage);
     gates.room().closeGates(concernedGates(), storage.hasLocked(), patience(), () -> {});
     Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
     gates.room().keepLeasesAway(age);
@@ -377,8 +372,12 @@ public final class EngineTransaction {
 
   /// Ends it, without effect unless it has committed.
   void end() {
-    drafts.close();
-    changes.deferrals().close();
+    if (drafts != null) {
+      drafts.close();
+    }
+    if (changes != null) {
+      changes.deferrals().close();
+    }
     try {
       storage.rollback();
     } finally {
@@ -406,7 +405,7 @@ public final class EngineTransaction {
   void ofOneStatement(boolean one, boolean again) {
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
-    changes.ofBlock(!one);
+    changes().ofBlock(!one);
     tables.locks().ofTransaction(!one, readsAnew());
     tables.locks().lockNamed(!one || again);
     tables.locks().lockFound(again || (!one && readsAnew()));
@@ -424,6 +423,9 @@ public final class EngineTransaction {
 
   /// Returns the numbers that were drafted for this transaction.
   OwnDrafts drafts() {
+    if (drafts == null) {
+      drafts = new OwnDrafts(engine);
+    }
     return drafts;
   }
 
@@ -432,7 +434,7 @@ public final class EngineTransaction {
     boolean known =
         committed.snapshot().find(table.id()) instanceof TableDescriptor before
             && before.storage() == table.storage();
-    return !known && !changes.touched().contains(table.id());
+    return !known && !changes().touched().contains(table.id());
   }
 
   /// Goes by the newest catalog if it can; returns whether that is another one.
@@ -521,7 +523,26 @@ public final class EngineTransaction {
   }
 
   public Changes changes() {
+    if (changes == null) {
+      changes =
+          new Changes(
+              storage,
+              this::snapshot,
+              this::written,
+              tables,
+              mode.isolation(),
+              new Deferrals(() -> engine.memory().statement(() -> false)));
+    }
     return changes;
+  }
+
+  boolean anyDeferred() {
+    return changes != null && changes.anyDeferred();
+  }
+
+  /// Returns how many rows of each table it has changed.
+  Map<Integer, Long> changedRows() {
+    return changes == null ? Map.of() : changes.counts();
   }
 
   /// The catalog was changed: layouts are made anew. Temporary tables cost it no claims.

@@ -3,11 +3,13 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -173,6 +175,16 @@ record PreparedStatement(
         && changes.isEmpty()
         && !(Lists.any(uses, use -> use.privilege() == Privilege.EXECUTE)
             && catalog.routines().mayWrite(UserCalls.in(query)));
+  }
+
+  /// Returns whether it is a query that certainly neither writes nor locks. Even a stable function
+  /// of a user may call `pg_notify`.
+  boolean isPureQuery() {
+    return meaning instanceof OfQuery(var query, var changes)
+        && statement instanceof Query
+        && changes.isEmpty()
+        && !Repeatable.hasEffects(query)
+        && UserCalls.in(query).isEmpty();
   }
 
   /// Returns whether it may change rows through functions that it calls, or through triggers.

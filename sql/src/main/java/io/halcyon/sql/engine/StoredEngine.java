@@ -243,6 +243,13 @@ public final class StoredEngine implements SqlEngine {
         storage.beginForClient(mode), database, mode, temporary, patience, mode.readAt() == null);
   }
 
+  /// Begins the transaction of one statement that only reads the present.
+  EngineTransaction beginQuery(
+      int database, TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
+    upkeep.used();
+    return begin(storage.beginQuery(), database, mode, temporary, patience, true);
+  }
+
   private EngineTransaction begin(
       StorageTransaction stored,
       int database,

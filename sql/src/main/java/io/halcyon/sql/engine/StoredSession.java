@@ -35,6 +35,7 @@ final class StoredSession implements EngineSession {
   private boolean begun;
   private boolean implicit;
   private boolean alone;
+  private boolean endsWithNext;
   private final Losses losses;
   private final Presumptions presumptions;
   private volatile @Nullable EngineTransaction transaction;
@@ -60,7 +61,7 @@ final class StoredSession implements EngineSession {
     CachedStatement prepared =
         new CachedStatement(looking(within -> prepare(statement, declared, context, within)));
     // What the client is told of it must still hold when it is run.
-    return begun && !blank
+    return begun && hasRead()
         ? new CachedStatement(guarded(() -> claimed(prepared, transaction(), context)))
         : prepared;
   }
@@ -83,11 +84,19 @@ final class StoredSession implements EngineSession {
   /// Looks at the catalog of the transaction under way, or else of one that does nothing else.
   private <T> T looking(Function<EngineTransaction, T> look) {
     return guarded(() -> {
+      if (alone && transaction == null && mode.readAt() == null) {
+        // Only the bound statement tells which kind of transaction it needs.
+        try {
+          return upToDate(beginQuery(), look);
+        } finally {
+          discardTransaction();
+        }
+      }
       if (begun) {
         return upToDate(transaction(), look);
       }
       EngineTransaction own =
-          engine.begin(database, TransactionMode.LOOK, temporary, services::patience);
+          engine.beginQuery(database, TransactionMode.LOOK, temporary, services::patience);
       try {
         return upToDate(own, look);
       } finally {
@@ -158,6 +167,10 @@ final class StoredSession implements EngineSession {
       services.locks().requireHeld();
       PreparedStatement given = cached.latest();
       beginAnewIfBlank();
+      if (endsWithNext) {
+        endsWithNext = false;
+        beginIfPureQuery(cached, above);
+      }
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
@@ -192,6 +205,37 @@ final class StoredSession implements EngineSession {
     });
   }
 
+  /// Gives an autocommit query a transaction that cannot write, which costs less. The statement
+  /// then runs like any other.
+  private void beginIfPureQuery(CachedStatement cached, SessionContext above) {
+    if (transaction != null
+        || mode.readAt() != null
+        || temporary.changeAtCommit()
+        || !cached.isPureQuery()) {
+      return;
+    }
+    EngineTransaction now = beginQuery();
+    // A view or a policy may have changed, and call a function now.
+    var _ = bound(cached, now, above);
+    if (!cached.isPureQuery()) {
+      discardTransaction();
+    }
+  }
+
+  /// All isolation levels are alike for one query. With this one its catalog stays as it is bound.
+  private EngineTransaction beginQuery() {
+    TransactionMode ofQuery = mode.serializable();
+    return adopt(engine.beginQuery(database, ofQuery, temporary, services::patience));
+  }
+
+  private void discardTransaction() {
+    EngineTransaction now = transaction;
+    transaction = null;
+    if (now != null) {
+      now.end();
+    }
+  }
+
   /// Returns a statement as it is to be run, with its tables claimed.
   private PreparedStatement claimed(
       CachedStatement cached, EngineTransaction now, SessionContext above) {
@@ -208,10 +252,8 @@ final class StoredSession implements EngineSession {
   /// A transaction that has read nothing yet takes its snapshot with the next statement: so whoever
   /// waits for an advisory lock first sees what its last holder has done.
   private void beginAnewIfBlank() {
-    EngineTransaction now = transaction;
-    if (now != null && blank) {
-      transaction = null;
-      now.end();
+    if (blank) {
+      discardTransaction();
     }
   }
 
@@ -268,6 +310,11 @@ final class StoredSession implements EngineSession {
   }
 
   @Override
+  public void endsWithNext() {
+    endsWithNext = true;
+  }
+
+  @Override
   public void runsAgain() {
     losses.runsAgain();
   }
@@ -293,15 +340,19 @@ final class StoredSession implements EngineSession {
   private EngineTransaction transaction(TransactionMode ifNew) {
     EngineTransaction now = transaction;
     if (now == null) {
-      now = engine.begin(database, ifNew, temporary, services::patience);
+      now = adopt(engine.begin(database, ifNew, temporary, services::patience));
       now.storage().lockTimeout(() -> services.patience().lockTimeoutMillis());
       now.ofOneStatement(implicit, losses.again());
-      losses.begins();
-      transaction = now;
-      blank = true;
-      if (cancelled) {
-        now.storage().cancel();
-      }
+    }
+    return now;
+  }
+
+  private EngineTransaction adopt(EngineTransaction now) {
+    losses.begins();
+    transaction = now;
+    blank = true;
+    if (cancelled) {
+      now.storage().cancel();
     }
     return now;
   }
@@ -316,7 +367,7 @@ final class StoredSession implements EngineSession {
     EngineTransaction now = transaction;
     try {
       guarded(() -> {
-        if (now != null && now.changes().anyDeferred()) {
+        if (now != null && now.anyDeferred()) {
           checks(now, above.get()).committing();
         }
         open.committing();
@@ -332,7 +383,7 @@ final class StoredSession implements EngineSession {
         temporary.committed(now);
         notifications().committed(at);
         open.committed();
-        engine.upkeep().changed(now.changes().counts());
+        engine.upkeep().changed(now.changedRows());
         return true;
       });
     } finally {
@@ -347,6 +398,7 @@ final class StoredSession implements EngineSession {
     services.ended();
     begun = false;
     alone = false;
+    endsWithNext = false;
     losses.ended();
     open.ended();
     try {

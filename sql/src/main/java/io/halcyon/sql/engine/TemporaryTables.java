@@ -88,6 +88,11 @@ public final class TemporaryTables {
     }
   }
 
+  /// Returns whether even the commit of a query empties or drops a table.
+  boolean changeAtCommit() {
+    return !atCommit.isEmpty();
+  }
+
   /// A transaction is about to commit.
   ///
   /// @throws SqlError 0A000 if rows would be gone that others refer to

@@ -48,7 +48,12 @@ final class Runs {
         if (repeatable) {
           session.engine().standsAlone();
         }
-        runOnce(statement.get(), client, rows, last);
+        Filled filled = statement.get();
+        // The arguments of EXECUTE and the time of AS OF are statements of the same transaction.
+        if (repeatable && last && filled.prepared().asOf() == null) {
+          session.engine().endsWithNext();
+        }
+        runOnce(filled, client, rows, last);
         return;
       } catch (SqlError e) {
         beginAgainOrThrow(e, repeatable && !rows.isSending(), attempt, client);

@@ -20,6 +20,12 @@ public interface Storage {
     return begin(mode);
   }
 
+  /// Begins one for a client's autocommit query, which reads the present and neither writes nor
+  /// locks. It may be a {@link ReadOnlySnapshot}.
+  default StorageTransaction beginQuery() {
+    return beginForClient(TransactionMode.LOOK);
+  }
+
   /// Begins a transaction that reads what there was at a timestamp of the past.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused

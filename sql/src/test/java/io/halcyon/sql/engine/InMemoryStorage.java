@@ -15,6 +15,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.RowKeyMapping;
 import io.halcyon.sql.table.RowPatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ final class InMemoryStorage implements Storage {
 
   /// How many rows of ranges were returned.
   final AtomicInteger rowsRead = new AtomicInteger();
+
+  /// The keys of the rows that shards would derive from index entries; null to derive none.
+  @Nullable List<byte[]> joinedRows;
 
   /// Is told each key that a commit is about to store; may throw.
   volatile Consumer<byte[]> committing = _ -> {};
@@ -129,6 +133,20 @@ final class InMemoryStorage implements Storage {
   @Override
   public synchronized StorageTransaction begin(TransactionMode mode) {
     return new InMemoryTransaction(true);
+  }
+
+  @Override
+  public synchronized StorageTransaction beginQuery() {
+    InMemoryTransaction query = new InMemoryTransaction(true);
+    query.readOnly = true;
+    return query;
+  }
+
+  private void join(
+      StorageTransaction.@Nullable RowHint hint, byte[] key, byte @Nullable [] value) {
+    if (joinedRows != null && hint != null && value != null) {
+      joinedRows.add(new RowKeyMapping(hint.mapping()).rowKey(key, value));
+    }
   }
 
   @Override
@@ -225,6 +243,7 @@ final class InMemoryStorage implements Storage {
     private final List<byte[]> presumed = new ArrayList<>();
     private boolean patchFailed;
     private boolean exclusive;
+    private boolean readOnly;
 
     /// @param sees false for one that only locks
     InMemoryTransaction(boolean sees) {
@@ -239,6 +258,18 @@ final class InMemoryStorage implements Storage {
       keysRead.addAndGet(keys.size());
       asked();
       return peek(keys);
+    }
+
+    @Override
+    public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+      keys.forEach(key -> join(rows, key, now.get(key)));
+      return get(keys);
+    }
+
+    private void requireWriter() {
+      if (readOnly) {
+        throw new AssertionError("the transaction of a pure query writes or locks");
+      }
     }
 
     @Override
@@ -304,6 +335,7 @@ final class InMemoryStorage implements Storage {
         }
         rowsRead.incrementAndGet();
         COUNTS.get().rowsRead++;
+        join(request.rows(), entry.getKey(), entry.getValue());
         keys.add(entry.getKey());
         values.add(entry.getValue());
       }
@@ -403,6 +435,7 @@ final class InMemoryStorage implements Storage {
     @Override
     public LockedRows lock(
         List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+      requireWriter();
       if (!sees) {
         if (strength == LockStrength.UPDATE) {
           keptExclusively.incrementAndGet();
@@ -441,6 +474,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public void put(byte[] key, byte[] value) {
+      requireWriter();
       now = now.plus(key, value);
       written.add(key);
       COUNTS.get().rowsWritten++;
@@ -454,6 +488,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public void delete(byte[] key) {
+      requireWriter();
       now = now.minus(key);
       deleted.add(key);
       written.add(key);

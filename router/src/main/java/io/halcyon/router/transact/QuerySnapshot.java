@@ -1,0 +1,320 @@
+package io.halcyon.router.transact;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.ring.Tokens;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.storage.ReadOnlySnapshot;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.Traffic;
+import io.halcyon.txn.coordinator.Answer;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Effect;
+import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.coordinator.SnapshotReader;
+import io.halcyon.txn.coordinator.Statement;
+import io.halcyon.txn.participant.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The transaction of an autocommit query (docs/internals/read-write-path.md#autocommit-queries).
+/// The session's thread sends the requests of a {@link SnapshotReader} itself. The first read that
+/// needs more, or the age of a second, starts a coordinator at the same snapshot, which does the
+/// rest.
+///
+/// Owned by the session's thread; {@link #cancel} and {@link #tick} are for any.
+final class QuerySnapshot implements ReadOnlySnapshot {
+  private static final long UNCOORDINATED_MILLIS_MAX = 1_000;
+
+  private final Transactions transactions;
+  private final BulkAccess bulk;
+  private final RingRouting routing;
+  private final SnapshotReader reader;
+  private final int session = OpenSession.ofThread();
+  private final long bornMillis;
+  private boolean registered;
+  // Whether a read keeps the snapshot from advancing.
+  private boolean pinned;
+  private volatile boolean cancelled;
+  private volatile @Nullable CompletableFuture<?> awaited;
+  // Both are set under this object's lock.
+  private volatile boolean over;
+  private volatile @Nullable StoredTransaction coordinated;
+
+  QuerySnapshot(Transactions transactions, BulkAccess bulk) {
+    this.transactions = transactions;
+    this.bulk = bulk;
+    this.routing = new RingRouting(transactions.view());
+    this.routing.ofSql();
+    this.reader = new SnapshotReader(routing);
+    this.bornMillis = transactions.millis();
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    pinned = true;
+    return peek(keys);
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    List<byte @Nullable []> values = values(keys, null);
+    return values == null ? coordinated().peek(keys) : values;
+  }
+
+  @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    pinned = true;
+    List<byte @Nullable []> values = values(keys, rows);
+    return values == null ? coordinated().getEntries(keys, rows) : values;
+  }
+
+  private @Nullable List<byte @Nullable []> values(List<byte[]> keys, @Nullable RowHint hint) {
+    Answer.Rows rows = read(SqlReads.get(keys, Statement.Validation.NEVER, hint));
+    return rows == null ? null : SqlReads.values(rows);
+  }
+
+  @Override
+  public ScanPage scan(ScanRequest request) {
+    pinned = true;
+    Statement.Scan scan = SqlReads.scan(request, false);
+    byte[] part = request.part();
+    if (part != null) {
+      routing.colocated(scan.span(), Tokens.of(part, 0, part.length));
+    }
+    Answer.Rows rows = read(scan);
+    return rows == null ? coordinated().scan(request) : SqlReads.page(request, rows);
+  }
+
+  @Override
+  public List<RangePart> scanAll(RangesRequest request) {
+    return coordinated().scanAll(request);
+  }
+
+  @Override
+  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    return coordinated().scanAtShards(start, end, part, fragment);
+  }
+
+  /// Returns null if the coordinator has to make the read.
+  private Answer.@Nullable Rows read(Statement statement) {
+    if (coordinated != null || over) {
+      return null;
+    }
+    requireNotCancelled();
+    if (!registered) {
+      registered = true;
+      transactions.register(this);
+    }
+    routing.statement();
+    SnapshotReader.Round round = reader.start(statement);
+    if (round == null) {
+      return null;
+    }
+    return round.finish(round.sends().isEmpty() ? List.of() : exchange(round.sends()));
+  }
+
+  private List<@Nullable Response> exchange(List<Effect.Send> sends) {
+    Share share = OpenSession.shareOfThread();
+    if (share != null) {
+      // Rows that a statement keeps beyond its next read are counted by its own budget.
+      share.reuse();
+    }
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    AtomicInteger open = new AtomicInteger(sends.size());
+    List<Pending> calls = new ArrayList<>(sends.size());
+    // A cancel either finds this future or is found here.
+    awaited = done;
+    requireNotCancelled();
+    for (Effect.Send send : sends) {
+      Pending call = new Pending(open, done, transactions.observer(session).sent(send.request()));
+      calls.add(call);
+      transactions
+          .calls()
+          .send(send.shard(), routing.epoch(send.request()), send.request(), call, share);
+    }
+    var _ =
+        OpenSession.awaiting(
+            () -> RunningStatement.during(Phase.READ, () -> Asker.await(done)), this::stopWaiting);
+    List<@Nullable Response> responses = new ArrayList<>(calls.size());
+    calls.forEach(call -> responses.add(call.take()));
+    return responses;
+  }
+
+  /// One request of a round, which ends with its last response or its first failure.
+  private static final class Pending implements ShardCalls.Reply {
+    private final AtomicInteger open;
+    private final CompletableFuture<Boolean> done;
+    private final Consumer<Response> observer;
+    private volatile @Nullable Response response;
+
+    Pending(AtomicInteger open, CompletableFuture<Boolean> done, Consumer<Response> observer) {
+      this.open = open;
+      this.done = done;
+      this.observer = observer;
+    }
+
+    @Override
+    public void answered(Response answer) {
+      response = answer;
+      if (open.decrementAndGet() == 0) {
+        done.complete(true);
+      }
+    }
+
+    /// The coordinator retries or reports a failure, but it must not wait for memory once more.
+    @Override
+    public void failed(Failure failure) {
+      if (failure instanceof Failure.Overloaded full && full.answerBytes() > 0) {
+        done.completeExceptionally(new HalcyonException(failure));
+      } else {
+        done.complete(false);
+      }
+    }
+
+    @Nullable Response take() {
+      Response answer = response;
+      if (answer != null) {
+        observer.accept(answer);
+      }
+      return answer;
+    }
+  }
+
+  /// Gives a long query a coordinator, which protects its snapshot from garbage collection, bounds
+  /// its lifetime and shows it to operators.
+  synchronized void tick() {
+    if (!over
+        && reader.readAt() != 0
+        && transactions.millis() - bornMillis > UNCOORDINATED_MILLIS_MAX) {
+      var _ = coordinated();
+    }
+  }
+
+  private synchronized StoredTransaction coordinated() {
+    if (over) {
+      throw new HalcyonException(Asker.rolledBack());
+    }
+    StoredTransaction known = coordinated;
+    if (known != null) {
+      return known;
+    }
+    Isolation isolation = Isolation.SNAPSHOT;
+    TransactionDriver driver =
+        transactions.beginAdmitted(
+            new Strand(),
+            transactions.config().ofSession(0),
+            new Coordinator.Start(
+                transactions.nextRequest(),
+                Transactions.nextCoordinator(),
+                null,
+                isolation,
+                reader.readAt()),
+            new Origin("", "sql", isolation, true, session));
+    driver.nameless();
+    driver.ofSql();
+    var begun = new StoredTransaction(transactions, driver, bulk, OpenSession::shareOfThread);
+    coordinated = begun;
+    transactions.unregister(this);
+    if (cancelled) {
+      begun.cancel();
+    }
+    return begun;
+  }
+
+  @Override
+  public void advance(long timestamp) {
+    if (!pinned) {
+      coordinated().advance(timestamp);
+    }
+  }
+
+  @Override
+  public long readTimestamp() {
+    StoredTransaction known = coordinated;
+    return Math.max(reader.readAt(), known == null ? 0 : known.readTimestamp());
+  }
+
+  @Override
+  public long commit(long notAfter) {
+    StoredTransaction known =
+        end(cancelled ? TransactionEvents.End.ROLLED_BACK : TransactionEvents.End.COMMITTED);
+    requireNotCancelled();
+    return known == null ? 0 : known.commit(notAfter);
+  }
+
+  @Override
+  public void rollback() {
+    StoredTransaction known = end(TransactionEvents.End.ROLLED_BACK);
+    if (known != null) {
+      known.rollback();
+    }
+  }
+
+  /// Returns the coordinated transaction, which is still to be ended; null if there is none.
+  private synchronized @Nullable StoredTransaction end(TransactionEvents.End how) {
+    if (!over && coordinated == null && registered) {
+      transactions.unregister(this);
+      transactions.events().ended(how);
+    }
+    over = true;
+    return coordinated;
+  }
+
+  @Override
+  public void cancel() {
+    cancelled = true;
+    stopWaiting();
+    StoredTransaction known = coordinated;
+    if (known != null) {
+      known.cancel();
+    }
+  }
+
+  @Override
+  public synchronized void resume() {
+    cancelled = false;
+    StoredTransaction known = coordinated;
+    if (known != null) {
+      known.resume();
+    }
+  }
+
+  private void stopWaiting() {
+    CompletableFuture<?> round = awaited;
+    if (round != null) {
+      round.completeExceptionally(new HalcyonException(Asker.cancellation()));
+    }
+  }
+
+  private void requireNotCancelled() {
+    if (cancelled) {
+      throw new HalcyonException(Asker.cancellation());
+    }
+  }
+
+  @Override
+  public Supplier<Traffic> meter() {
+    return coordinated().meter();
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return bulk.level() >= Levels.ROW_LOCK_MODES;
+  }
+
+  @Override
+  public boolean hasValuesApart() {
+    return bulk.level() >= Levels.VALUES_APART;
+  }
+}
