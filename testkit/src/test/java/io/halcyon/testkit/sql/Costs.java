@@ -3,20 +3,26 @@ package io.halcyon.testkit.sql;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.Router;
 import io.halcyon.router.transact.RequestObserver;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Counts what the statements of one SQL session at a time ask of shards. The router's background
 /// work, heartbeats and the cleanup after a commit are left out.
 final class Costs implements AutoCloseable {
   private static final int RUNS = 5;
+  private static final int LEASE_POLLS = 600;
 
   interface Work {
     void run() throws Exception;
@@ -59,14 +65,28 @@ final class Costs implements AutoCloseable {
     return counter.cost();
   }
 
-  /// Returns the minimum of each count over five runs. Stalls, leader changes and expired catalog
-  /// leases only add to them.
+  /// Returns the minimum of each count over five runs: stalls and leader changes only add to them.
+  /// After DDL or a stall the router has no catalog lease for a while, and the work is run more
+  /// often.
   Cost least(Work work) throws Exception {
-    Cost least = measure(work);
+    Cost least = underCatalogLease(work);
     for (int i = 1; i < RUNS; i++) {
-      least = least.min(measure(work));
+      least = least.min(underCatalogLease(work));
     }
     return least;
+  }
+
+  private Cost underCatalogLease(Work work) throws Exception {
+    Span version = Span.point(new Key(CatalogStore.versionKey()));
+    for (int poll = 0; poll < LEASE_POLLS; poll++) {
+      Cost cost = measure(work);
+      if (cost.calls().stream()
+          .noneMatch(call -> call instanceof Request.Read read && read.spans().contains(version))) {
+        return cost;
+      }
+      var _ = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
+    }
+    throw new AssertionError("the work reads the catalog's version in every run");
   }
 
   @Override

@@ -50,7 +50,7 @@ class ReadCostsIT {
         create table users (id int primary key, email text unique, name text);
         create table posts (id int primary key, author int, day int, created timestamptz, state int, title text);
         insert into users select i, 'u' || i, 'name' || i from generate_series(0, 499) i;
-        insert into posts select i, i % 500, i / 100, now() - i * interval '1 day', i % 2, 't' || i
+        insert into posts select i, i % 500, i / 100, now() - i * interval '1 day', i % 20, 't' || i
           from generate_series(1, 1500) i
         """,
         """
@@ -95,7 +95,7 @@ class ReadCostsIT {
         "where (created, id) < (now() - 700.5 * interval '1 day', 0) order by created desc, id desc|701|1",
         "where (day, id) > (3, 390) order by day, id|391|1",
         "where day > 3 or day = 3 and id > 301 order by day, id|302|1",
-        "where state = 1 and id < 900 order by id desc|899|-2"
+        "where state = 1 and id < 900 order by id desc|881|-20"
       })
   void aPageTakesAtMostTwoRoundTripsAnd25Rows(String page, int first, int step) throws Exception {
     for (Costs.Cost cost :
@@ -161,8 +161,8 @@ class ReadCostsIT {
 
   @Test
   void shardsEvaluateLongRangesOfALocalIndex() throws Exception {
-    assertThat(rows(sql, "select count(*), sum(id) from posts where state = 1"))
-        .containsExactly("750|562500");
+    assertThat(rows(sql, "select count(*), sum(id) from posts where state >= 0"))
+        .containsExactly("1500|1125750");
     run(sql, "select bt_index_check('by_author'), bt_index_check('by_state')");
   }
 }
