@@ -10,10 +10,12 @@
 # Environment: STEPS, ROUNDS (1), WARM_UP (10) and DURATION (20) in seconds, KEYS (100000), VALUE_BYTES
 # (100), NODES (3), ROUTERS (1; "inside" for one in the first node's process), CLUSTER_FLAGS (more flags of
 # `halcyon cluster start`), COMPILE (120: seconds of load for the JVMs' compilers before the first step),
-# HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
+# SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
+flags=${CLUSTER_FLAGS:-}
+[[ $flags == *--shards* ]] || flags+=" --shards ${SHARDS:-3}"
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 steps=${STEPS:-put:1,put:32,put:128,get:1,get:32,get:128,ycsb-a:32,ycsb-a:128,ycsb-b:32,ycsb-b:128}
@@ -60,7 +62,7 @@ measure_inside() {
     HALCYON_JAVA_OPTS="-Xmx256m -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1200 -XX:FreqInlineSize=150 ${HALCYON_JAVA_OPTS:-}" \
       "$halcyon" node "${router[@]}" --node.data="$work/inside/$n" --node.rpc-listen=127.0.0.1:$((7410 + 2 * n)) \
       --node.peer-listen=127.0.0.1:$((7411 + 2 * n)) --node.http-listen=127.0.0.1:$((7481 + n)) \
-      --node.membership.join=$contacts --node.membership.bootstrap-nodes=3 --node.membership.shards=3 \
+      --node.membership.join=$contacts --node.membership.bootstrap-nodes=3 --node.membership.shards="${SHARDS:-3}" \
       >"$work/inside/$n.log" 2>&1 &
     own+=($!)
     router=()
@@ -77,7 +79,7 @@ measure_halcyon() {
   fi
   rm -rf "$data"
   # shellcheck disable=SC2086
-  "$halcyon" cluster start --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --data "$data" ${CLUSTER_FLAGS:-} >&2
+  "$halcyon" cluster start --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --data "$data" $flags >&2
   local status
   status=$("$halcyon" cluster status --data "$data" -o json)
   measure_compiled "$(field "$status" routers)" "$(field "$status" pids)"

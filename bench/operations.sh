@@ -23,7 +23,7 @@ cluster() { "$halcyon" cluster "$@" --data "$work/cluster"; }
 fresh() {
   [ ! -d "$work/cluster" ] || cluster stop >&2
   rm -rf "$work/cluster"
-  cluster start --routers 2 >&2
+  cluster start --routers 2 --shards 3 >&2
 }
 
 load() { # label flags...; each second's line goes to LABEL.log, the result to LABEL.json, too

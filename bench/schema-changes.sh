@@ -38,7 +38,7 @@ change() {
   sleep 4
 }
 
-"$halcyon" cluster start --data "$work/cluster" >&2
+"$halcyon" cluster start --shards 3 --data "$work/cluster" >&2
 pgbench "$url" -q -i -s "${SCALE:-10}"
 PGOPTIONS='-c default_transaction_isolation=read\ committed' \
   pgbench "$url" -n -N -M prepared -c "${CLIENTS:-8}" -T 1800 --log --log-prefix "$work/log" >&2 &

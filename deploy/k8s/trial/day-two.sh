@@ -44,7 +44,7 @@ job() {
 }
 
 helm_install() {
-  $kubernetes run helm -n data install shop deploy/k8s/halcyon --set image.tag=latest "$@"
+  $kubernetes run helm -n data install shop deploy/k8s/halcyon --set image.tag=latest,cluster.shards=6 "$@"
   rolled_out
   local file
   for file in ca.crt tls.crt tls.key; do

@@ -41,6 +41,8 @@ public final class HalcyonContainer extends GenericContainer<HalcyonContainer> {
         "--node.membership.replication=1",
         "--router.listen.host=0.0.0.0",
         "--router.tls.insecure=true");
+    // Several shards, so that tests exercise two-phase commit.
+    addEnv("HALCYON_NODE_MEMBERSHIP_SHARDS", "3");
     addExposedPorts(GRPC_PORT, POSTGRES_PORT, HTTP_PORT);
     setWaitStrategy(Wait.forHttp("/readyz").forPort(HTTP_PORT).withStartupTimeout(STARTUP_MAX));
   }

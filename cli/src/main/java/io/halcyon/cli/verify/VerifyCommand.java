@@ -57,7 +57,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  halcyon verify",
       "  halcyon verify --workload bank,sets --time 5m --clients 20",
-      "  halcyon cluster start --routers 2 && halcyon verify --workload all --time 60 --fault all",
+      "  halcyon cluster start --routers 2 --shards 3",
+      "  halcyon verify --workload all --time 60 --fault all",
       "  halcyon verify --fault kill-node,pause-router --seed 7 -o json",
       "  halcyon verify check data/verify/*/bank.jsonl"
     })
