@@ -16,7 +16,6 @@ node:
   membership:
     join: [a:7410, b:7410, c:7410]
     bootstrap-nodes: 3
-    shards: 6
     replication: 3
 router:
   contacts: [a:7410, b:7410, c:7410]

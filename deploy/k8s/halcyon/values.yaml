@@ -18,9 +18,10 @@ logFormat: json
 # selects the garbage collector.
 javaOptions: ""
 
-# What a new cluster begins with. Changing these later changes nothing: a cluster keeps its shards.
+# What a new cluster begins with. Changing these later changes nothing.
 cluster:
-  shards: 6
+  # 0: as few as the nodes need. Shards split automatically, and never merge below a number given here.
+  shards: 0
   replication: 3
 
 # Nodes hold the data.

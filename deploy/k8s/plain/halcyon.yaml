@@ -467,7 +467,7 @@ spec:
               key: count
               name: halcyon-contacts
         - name: HALCYON_NODE_MEMBERSHIP_SHARDS
-          value: "6"
+          value: "0"
         - name: HALCYON_NODE_MEMBERSHIP_REPLICATION
           value: "3"
         - name: HALCYON_NODE_TLS_CA

@@ -25,6 +25,8 @@ import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.replica.Serving;
+import io.halcyon.node.sharding.AutoSharder;
+import io.halcyon.node.sharding.MachineSampler;
 import io.halcyon.node.system.SystemLeader;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.internal.v1.RegisterRequest;
@@ -72,6 +74,7 @@ final class ActiveNode implements AutoCloseable {
   private final SystemLeaderCalls systemLeaderCalls;
   private final LeaseKeeper lease;
   private final Pace pace;
+  private final MachineSampler machine;
   private final ClockRelay relay;
   private final Duties duties;
   private final ViewFeed feed;
@@ -119,6 +122,7 @@ final class ActiveNode implements AutoCloseable {
             clock.physical(),
             resources.loops().sockets());
     this.pace = new Pace(peers, resources.metrics()::logSyncs, clock.physical());
+    this.machine = new MachineSampler(resources.addresses().rpc(), clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
     this.raft =
         RatisHost.start(
@@ -327,6 +331,14 @@ final class ActiveNode implements AutoCloseable {
 
   ReplicaComparisons comparisons() {
     return comparisons;
+  }
+
+  MachineSampler machine() {
+    return machine;
+  }
+
+  AutoSharder autoSharder() {
+    return duties.autoSharder();
   }
 
   Scrubber scrubber() {

@@ -12,6 +12,7 @@ import io.halcyon.node.replica.IntentStats;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.node.rpc.AdminService;
+import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
@@ -40,6 +41,7 @@ import java.util.function.UnaryOperator;
 /// leader; elsewhere they fail with `NotLeader`. Thread-safe; calls block.
 final class Administration implements AdminService.Host {
   private static final int TRANSFER_SECONDS = 5;
+  private static final int HELD_BACK_MAX = 100;
 
   private final Node node;
   private final IntFunction<Replica> replicas;
@@ -64,7 +66,15 @@ final class Administration implements AdminService.Host {
         state.hasRing() ? Optional.of(Rings.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
     node.clockStatus().ifPresent(response::addClocks);
+    if (Levels.of(state) >= Levels.SPLITS) {
+      node.current().ifPresent(active -> addSharding(active, response));
+    }
     return response.build();
+  }
+
+  private static void addSharding(ActiveNode active, GetClusterResponse.Builder response) {
+    active.machine().sample().ifPresent(response::setMachine);
+    active.autoSharder().heldBack().stream().limit(HELD_BACK_MAX).forEach(response::addHeldBack);
   }
 
   /// Includes the replicas that are closed because they have failed.
@@ -171,7 +181,10 @@ final class Administration implements AdminService.Host {
   @Override
   public ChangeRingResponse changeRing(ChangeRingRequest request) {
     RingPlans plans = new RingPlans(request, node.nowMillis());
-    ClusterState after = current().systemLeader().change(plans::apply);
+    ClusterState after =
+        current()
+            .systemLeader()
+            .change(before -> ShardingRecords.afterCommand(before, plans.apply(before)));
     return plans.answer().toBuilder().setStateVersion(after.getVersion()).build();
   }
 

@@ -18,9 +18,12 @@ import io.halcyon.node.replica.IntentSweeper;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.rpc.LeaderCalls;
+import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +66,7 @@ final class Duties implements AutoCloseable {
   private final Runnable splitting;
   private final TokenMover tokenMover;
   private final LoadBalancer loadBalancer;
+  private final AutoSharder autoSharder;
   private @Nullable ScheduledFuture<?> renewal;
   private long reminders; // owned by the timer
   private boolean closed;
@@ -92,6 +96,17 @@ final class Duties implements AutoCloseable {
             resources.peers(),
             resources.clock().physical(),
             resources.config().placement().loadAfter());
+    this.autoSharder =
+        new AutoSharder(
+            new SystemRecords(),
+            resources.config().sharding(),
+            resources.config().placement().balance(),
+            resources.clock().physical(),
+            resources.metrics().sharding());
+  }
+
+  AutoSharder autoSharder() {
+    return autoSharder;
   }
 
   Leadership leadership() {
@@ -99,7 +114,17 @@ final class Duties implements AutoCloseable {
   }
 
   /// The cluster's state as the system shard's leader has it.
-  private final class SystemRecords implements Placer.Records, TokenMover.Records {
+  private final class SystemRecords implements Placer.Records, AutoSharder.Host {
+    @Override
+    public long term() {
+      return node.systemShard().map(SystemShard::term).orElse(0L);
+    }
+
+    @Override
+    public GetClusterResponse report(NodeRecord peer) {
+      return resources.peers().cluster(peer.getRpcAddress());
+    }
+
     @Override
     public ClusterState current() {
       return node.systemShard()
@@ -150,6 +175,7 @@ final class Duties implements AutoCloseable {
     if (loadAfter.isPositive()) {
       alone(loadAfter.dividedBy(8), this::leadsSystem, loadBalancer::round);
     }
+    alone(PLACE, this::leadsSystem, autoSharder::round);
   }
 
   /// Renews the lease when the others do, by clocks that agree more or less: then one entry of the

@@ -7,6 +7,7 @@ import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.node.repair.ScrubConfig;
 import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.sharding.ShardingConfig;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.ratis.RaftConfig;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
@@ -39,7 +40,8 @@ public record NodeConfig(
     @Describe("The transport between nodes.") PeerTransportConfig peer,
     @Describe("RocksDB.") StorageConfig storage,
     @Describe("The scrubber, which verifies stored data in the background.") ScrubConfig scrub,
-    @Describe("Where replicas are placed.") PlacementConfig placement) {
+    @Describe("Where replicas are placed.") PlacementConfig placement,
+    @Describe("When shards split and merge.") ShardingConfig sharding) {
   public static final NodeConfig DEFAULT =
       new NodeConfig(
           Path.of("data"),
@@ -58,7 +60,8 @@ public record NodeConfig(
           PeerTransportConfig.DEFAULT,
           StorageConfig.DEFAULT,
           ScrubConfig.DEFAULT,
-          PlacementConfig.DEFAULT);
+          PlacementConfig.DEFAULT,
+          ShardingConfig.DEFAULT);
 
   public NodeConfig {
     labels = Map.copyOf(labels);
@@ -67,6 +70,69 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "node.advertise-ip must be the IP address of node.advertise-host: " + advertiseIp);
     }
+  }
+
+  /// Makes settings with the defaults of `sharding`.
+  public NodeConfig(
+      Path data,
+      String rpcListen,
+      String peerListen,
+      String httpListen,
+      String advertiseHost,
+      String advertiseIp,
+      TlsConfig tls,
+      Map<String, String> labels,
+      ClockConfig clock,
+      MembershipConfig membership,
+      LivenessConfig liveness,
+      ReplicaConfig replica,
+      RaftConfig raft,
+      PeerTransportConfig peer,
+      StorageConfig storage,
+      ScrubConfig scrub,
+      PlacementConfig placement) {
+    this(
+        data,
+        rpcListen,
+        peerListen,
+        httpListen,
+        advertiseHost,
+        advertiseIp,
+        tls,
+        labels,
+        clock,
+        membership,
+        liveness,
+        replica,
+        raft,
+        peer,
+        storage,
+        scrub,
+        placement,
+        ShardingConfig.DEFAULT);
+  }
+
+  /// Returns a copy with other settings of automatic splits and merges.
+  public NodeConfig withSharding(ShardingConfig policy) {
+    return new NodeConfig(
+        data,
+        rpcListen,
+        peerListen,
+        httpListen,
+        advertiseHost,
+        advertiseIp,
+        tls,
+        labels,
+        clock,
+        membership,
+        liveness,
+        replica,
+        raft,
+        peer,
+        storage,
+        scrub,
+        placement,
+        policy);
   }
 
   /// Returns a copy with other settings of the liveness lease.
@@ -88,7 +154,8 @@ public record NodeConfig(
         peer,
         storage,
         scrub,
-        placement);
+        placement,
+        sharding);
   }
 
   /// Returns a copy with other settings of the background check of stored data.
@@ -110,7 +177,8 @@ public record NodeConfig(
         peer,
         storage,
         check,
-        placement);
+        placement,
+        sharding);
   }
 
   /// Returns a copy with other settings of the placement of replicas.
@@ -132,7 +200,8 @@ public record NodeConfig(
         peer,
         storage,
         scrub,
-        place);
+        place,
+        sharding);
   }
 
   /// Returns a copy with other settings of TLS.
@@ -154,7 +223,8 @@ public record NodeConfig(
         peer,
         storage,
         scrub,
-        placement);
+        placement,
+        sharding);
   }
 
   /// Returns a copy with other labels.
@@ -176,7 +246,8 @@ public record NodeConfig(
         peer,
         storage,
         scrub,
-        placement);
+        placement,
+        sharding);
   }
 
   /// Returns a copy for another place: what differs between the nodes of one machine.
@@ -199,6 +270,7 @@ public record NodeConfig(
         peer,
         storage,
         scrub,
-        placement);
+        placement,
+        sharding);
   }
 }

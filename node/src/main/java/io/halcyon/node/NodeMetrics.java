@@ -8,6 +8,7 @@ import io.halcyon.node.liveness.Pace;
 import io.halcyon.node.repair.Scrubber;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.rpc.OperationMetrics;
+import io.halcyon.node.sharding.ShardingMetrics;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.engine.StoreMetrics;
@@ -37,6 +38,7 @@ final class NodeMetrics implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final Map<ShardId, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
+  private final ShardingMetrics sharding = new ShardingMetrics(registry);
   private volatile @Nullable StoreMetrics stores;
 
   /// Meters hold what they read weakly; what nobody else holds would be gone with the first
@@ -65,6 +67,10 @@ final class NodeMetrics implements AutoCloseable {
       nanos += replica.logSyncs().totalTime(TimeUnit.NANOSECONDS);
     }
     return new Pace.Syncs(count, nanos);
+  }
+
+  ShardingMetrics sharding() {
+    return sharding;
   }
 
   OperationMetrics operations(PhysicalClock clock) {

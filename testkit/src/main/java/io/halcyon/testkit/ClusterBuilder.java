@@ -31,7 +31,8 @@ public final class ClusterBuilder {
     this.replication = nodes >= REPLICATION_MAX ? REPLICATION_MAX : 1;
   }
 
-  /// Sets the number of data shards of a new cluster; 3 by default.
+  /// Sets the number of data shards of a new cluster; 3 by default, so that tests exercise
+  /// two-phase commit. With 0 it starts with as few as its nodes need, as a server does.
   public ClusterBuilder shards(int count) {
     shards = count;
     return this;

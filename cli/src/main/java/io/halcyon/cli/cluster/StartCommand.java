@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
 final class StartCommand implements Callable<Integer> {
   private static final int NODES_MAX = 30;
   private static final int ROUTERS_MAX = 9;
+  private static final int SHARDS_MAX = 1024;
 
   private final Terminal terminal;
 
@@ -56,8 +57,10 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      defaultValue = "3",
-      description = "Data shards of a new cluster (${DEFAULT-VALUE}).")
+      defaultValue = "0",
+      description =
+          "Data shards of a new cluster, and the minimum that merges keep; 0, the default, starts "
+              + "with as few as its nodes need.")
   private int shards;
 
   @Option(
@@ -79,6 +82,7 @@ final class StartCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     check(nodes >= 1 && nodes <= NODES_MAX, "--nodes must be 1 to " + NODES_MAX);
     check(routers >= 0 && routers <= ROUTERS_MAX, "--routers must be 0 to " + ROUTERS_MAX);
+    check(shards >= 0 && shards <= SHARDS_MAX, "--shards must be 0 to " + SHARDS_MAX);
     Path settings = config;
     check(settings == null || Files.isReadable(settings), "no such file: " + settings);
     LocalCluster founded =

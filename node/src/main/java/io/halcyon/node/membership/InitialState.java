@@ -5,11 +5,13 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.replica.Rings;
+import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.ShardingState;
 import io.halcyon.rpc.release.Levels;
 import java.util.Comparator;
 import java.util.List;
@@ -21,10 +23,14 @@ final class InitialState {
   private InitialState() {}
 
   /// @param members the first nodes' addresses, at least one
-  /// @param shards number of data shards
+  /// @param chosenShards number of data shards; 0 for as few as the nodes need
   /// @param replication replicas of each shard; fewer if there are fewer nodes
   static ClusterState of(
-      String clusterId, List<HelloResponse> members, int shards, int replication) {
+      String clusterId, List<HelloResponse> members, int chosenShards, int replication) {
+    int shards =
+        chosenShards > 0
+            ? chosenShards
+            : ShardingRecords.initialShards(members.size(), replication);
     List<HelloResponse> ordered =
         members.stream().sorted(Comparator.comparing(HelloResponse::getRpcAddress)).toList();
     ClusterState.Builder state =
@@ -53,6 +59,9 @@ final class InitialState {
       }
     }
     state.putSettings(ClusterSettings.REPLICATION, Integer.toString(replication));
-    return GrantorRecords.reset(state.setRing(Rings.record(Ring.initial(vnodes))).build());
+    state.setSharding(ShardingState.newBuilder().setShardsMin(1));
+    ClusterState first =
+        GrantorRecords.reset(state.setRing(Rings.record(Ring.initial(vnodes))).build());
+    return chosenShards > 0 ? ShardingRecords.chosen(first) : first;
   }
 }

@@ -8,10 +8,11 @@ import java.util.List;
 /// @param bootstrapNodes number of nodes needed to bootstrap a cluster: when this many `join`
 ///   addresses respond and none belongs to a cluster, the one whose address sorts first creates it;
 ///   0 never bootstraps
-/// @param shards data shards of a new cluster
+/// @param shards data shards of a new cluster, and the minimum that merges keep; 0 starts with as
+///   few as its nodes need
 /// @param replication replication factor of a new cluster
 public record MembershipConfig(List<String> join, int bootstrapNodes, int shards, int replication) {
-  public static final MembershipConfig DEFAULT = new MembershipConfig(List.of(), 0, 3, 3);
+  public static final MembershipConfig DEFAULT = new MembershipConfig(List.of(), 0, 0, 3);
 
   public MembershipConfig {
     join = List.copyOf(join);
@@ -20,9 +21,9 @@ public record MembershipConfig(List<String> join, int bootstrapNodes, int shards
           "node.membership.bootstrap-nodes must be between 0 and the number of join addresses: "
               + bootstrapNodes);
     }
-    if (shards < 1 || shards > 1024) {
+    if (shards < 0 || shards > 1024) {
       throw new IllegalArgumentException(
-          "node.membership.shards must be between 1 and 1024: " + shards);
+          "node.membership.shards must be between 0 (automatic) and 1024: " + shards);
     }
     if (replication < 1 || replication > 7 || replication % 2 == 0) {
       throw new IllegalArgumentException(

@@ -18,6 +18,8 @@ import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Turns an operator's wish into the ring that is wanted; {@link TokenMover} does the rest.
 ///
@@ -103,6 +105,18 @@ public final class RingPlans {
   /// are on the move.
   ClusterState towards(ClusterState state, Ring goal) {
     return changed(state, Rings.parse(state.getRing()), goal, 0, 0);
+  }
+
+  /// Returns the state in which `source` gives all its tokens to `target` and is then removed. No
+  /// ring change may be in progress.
+  public ClusterState merged(ClusterState state, ShardId source, ShardId target) {
+    Ring ring = Rings.parse(state.getRing());
+    Set<Long> vnodes =
+        IntStream.range(0, ring.size())
+            .filter(i -> ring.shard(i).equals(source))
+            .mapToObj(ring::token)
+            .collect(Collectors.toSet());
+    return changed(state, ring, ring.withMoved(vnodes, target, ring.epoch()), source.value(), 0);
   }
 
   private static HalcyonException invalid(String why) {

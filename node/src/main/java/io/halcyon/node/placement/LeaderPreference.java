@@ -35,7 +35,7 @@ final class LeaderPreference {
         && layout.targets().containsAll(List.of(leader, node));
   }
 
-  private static ClusterState preferring(ClusterState state, ShardRecord shard, int replica) {
+  static ClusterState preferring(ClusterState state, ShardRecord shard, int replica) {
     List<ReplicaRecord> order = new ArrayList<>(shard.getReplicasList());
     Collections.swap(order, 0, replica);
     ShardRecord after = shard.toBuilder().clearReplicas().addAllReplicas(order).build();

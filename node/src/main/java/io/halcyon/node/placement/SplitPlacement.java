@@ -1,0 +1,44 @@
+package io.halcyon.node.placement;
+
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ReplicaMove;
+import io.halcyon.proto.v1.ShardRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// Separates the leaders of a shard that was split for load. Balancing alone may not, because it
+/// counts shards and knows nothing of load. Pure.
+public final class SplitPlacement {
+  private SplitPlacement() {}
+
+  /// Returns the state in which `node` is to lead the child, by a replica move if need be. Returns
+  /// the same state if balancing has acted first, or if the move would cost a failure domain.
+  public static ClusterState separated(ClusterState state, int parent, int child, long node) {
+    Layout layout = new Layout(state, Set.of());
+    List<ShardRecord> halves =
+        layout.whole().stream()
+            .filter(shard -> shard.getId() == parent || shard.getId() == child)
+            .sorted(Comparator.comparingInt(ShardRecord::getId))
+            .toList();
+    if (halves.size() < 2
+        || Layout.leader(halves.getFirst()) != Layout.leader(halves.getLast())
+        || !layout.targets().contains(node)) {
+      return state;
+    }
+    ShardRecord shard = halves.getLast();
+    List<Long> hosts = Layout.replicas(shard);
+    if (hosts.contains(node)) {
+      return LeaderPreference.preferring(state, shard, hosts.indexOf(node));
+    }
+    long from = hosts.getFirst();
+    if (layout.spread(Layout.with(Layout.without(hosts, from), node)) < layout.spread(hosts)) {
+      return state;
+    }
+    return state.toBuilder()
+        .setShards(
+            state.getShardsList().indexOf(shard),
+            shard.toBuilder().setMove(ReplicaMove.newBuilder().setTo(node).setFrom(from)))
+        .build();
+  }
+}

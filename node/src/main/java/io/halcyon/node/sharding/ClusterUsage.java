@@ -1,0 +1,111 @@
+package io.halcyon.node.sharding;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.Ring;
+import io.halcyon.node.replica.Rings;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.KeyLoad;
+import io.halcyon.proto.v1.MachineLoad;
+import io.halcyon.proto.v1.ReplicaLoad;
+import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.VnodeLoad;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/// What the nodes report at one moment.
+///
+/// @param shards the data shards whose leader reported
+/// @param machines by node
+record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
+  /// @param reports by node; without those that did not answer
+  static ClusterUsage of(ClusterState state, Map<Long, GetClusterResponse> reports) {
+    Map<Long, MachineLoad> machines = new TreeMap<>();
+    reports.forEach((node, report) -> {
+      if (report.hasMachine()) {
+        machines.put(node, report.getMachine());
+      }
+    });
+    Map<Integer, List<ReplicaStatus>> healthy =
+        reports.values().stream()
+            .flatMap(report -> report.getReplicasList().stream())
+            .filter(replica -> replica.getProblem().isEmpty())
+            .collect(Collectors.groupingBy(ReplicaStatus::getShard));
+    Ring ring = Rings.parse(state.getRing());
+    Map<Integer, Double> shares = shares(ring);
+    List<ShardUsage> shards = new ArrayList<>();
+    for (ShardRecord shard : state.getShardsList()) {
+      Double share = shares.get(shard.getId());
+      if (share != null) {
+        usage(shard, share, ring, healthy.getOrDefault(shard.getId(), List.of()))
+            .ifPresent(shards::add);
+      }
+    }
+    return new ClusterUsage(List.copyOf(shards), machines);
+  }
+
+  /// Returns each shard's share of the tokens. Virtual nodes differ in width.
+  static Map<Integer, Double> shares(Ring ring) {
+    Map<Integer, Double> shares = new TreeMap<>();
+    for (int i = 0; i < ring.size(); i++) {
+      long width = ring.token((i + 1) % ring.size()) - ring.token(i);
+      double unsigned = width > 0 ? (double) width : (double) width + 0x1p64;
+      shares.merge(ring.shard(i).value(), unsigned / 0x1p64, Double::sum);
+    }
+    return shares;
+  }
+
+  private static Optional<ShardUsage> usage(
+      ShardRecord shard, double share, Ring ring, List<ReplicaStatus> healthy) {
+    List<Long> unhealthy =
+        shard.getReplicasList().stream()
+            .map(ReplicaRecord::getNode)
+            .filter(node -> healthy.stream().noneMatch(replica -> replica.getNode() == node))
+            .toList();
+    // For half a minute after a split, the sample still has requests for the other half.
+    LongPredicate owned = token -> ring.ownerIdOf(token) == shard.getId();
+    return healthy.stream()
+        .filter(replica -> replica.getLeaderNode() == replica.getNode())
+        .max(Comparator.comparingLong(ReplicaStatus::getTerm))
+        .map(leader ->
+            new ShardUsage(
+                shard,
+                leader.getNode(),
+                share,
+                leader.getStoreBytes(),
+                leader.getPurging(),
+                rate(leader.getLoad(), owned),
+                hottestKeyRate(leader.getLoad(), owned),
+                unhealthy));
+  }
+
+  private static double rate(ReplicaLoad load, LongPredicate owned) {
+    return load.getVnodesList().stream()
+        .filter(vnode -> owned.test(vnode.getToken()))
+        .mapToDouble(VnodeLoad::getRate)
+        .sum();
+  }
+
+  private static double hottestKeyRate(ReplicaLoad load, LongPredicate owned) {
+    return load.getHotKeysList().stream()
+        .filter(key -> owned.test(StoredKey.token(key.getKey().toByteArray())))
+        .mapToDouble(KeyLoad::getRate)
+        .max()
+        .orElse(0);
+  }
+
+  /// Returns a quantity's sum over the whole ring, extrapolated from the shards that reported.
+  double total(ToDoubleFunction<ShardUsage> quantity) {
+    return shards.stream().mapToDouble(quantity).sum()
+        / shards.stream().mapToDouble(ShardUsage::share).sum();
+  }
+}

@@ -1,0 +1,115 @@
+package io.halcyon.node.sharding;
+
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.node.movement.RingPlans;
+import io.halcyon.node.movement.ShardSplits;
+import io.halcyon.node.placement.SplitPlacement;
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.proto.v1.ShardingState;
+import io.halcyon.rpc.release.Levels;
+import java.util.List;
+import java.util.Optional;
+
+/// How decisions about the number of shards change the cluster state. Pure.
+public final class ShardingRecords {
+  static final String IN_PROGRESS = "another split or ring change is in progress";
+  static final int DECISIONS_MAX = 16;
+
+  /// No operator asked for a merge, so it must not disturb clients.
+  private static final long MERGE_BYTES_PER_SECOND = 16 << 20;
+
+  private ShardingRecords() {}
+
+  /// Returns the shard count of a new cluster: one while every node holds all data, else one for
+  /// each node to lead.
+  public static int initialShards(int nodes, int replication) {
+    return nodes <= replication ? 1 : nodes;
+  }
+
+  /// Returns the state in which the present shard count is an operator's choice: merges do not go
+  /// below it, and only further nodes cause splits for nodes.
+  public static ClusterState chosen(ClusterState state) {
+    if (Levels.of(state) < Levels.SPLITS) {
+      return state;
+    }
+    return state.toBuilder()
+        .setSharding(
+            state.getSharding().toBuilder()
+                .setShardsMin(plannedShards(state))
+                .setChosenForNodes(members(state).size()))
+        .build();
+  }
+
+  /// Returns the state after an operator's ring change, with the shard count as chosen if the
+  /// change alters it.
+  public static ClusterState afterCommand(ClusterState before, ClusterState after) {
+    return plannedShards(before) == plannedShards(after) ? after : chosen(after);
+  }
+
+  /// Returns the state with the bookkeeping that is due. The shard count of an upgraded cluster
+  /// counts as chosen, and the new half of a finished split for load goes to its target node.
+  static ClusterState maintained(ClusterState state) {
+    if (!state.hasSharding()) {
+      return chosen(state);
+    }
+    ShardingState sharding = state.getSharding();
+    if (!sharding.getTargetPending() || state.hasSplit()) {
+      return state;
+    }
+    ShardingDecision split = sharding.getDecisions(0);
+    return SplitPlacement.separated(
+            state, split.getShard(), split.getOtherShard(), split.getTargetNode())
+        .toBuilder()
+        .setSharding(sharding.toBuilder().clearTargetPending())
+        .build();
+  }
+
+  /// Returns how many data shards there are once the change in progress is over.
+  static int plannedShards(ClusterState state) {
+    return state.getShardsCount() - 1 - (state.getRingChange().getLeaving() == 0 ? 0 : 1);
+  }
+
+  static List<NodeRecord> members(ClusterState state) {
+    return state.getNodesList().stream().filter(node -> !node.getDecommissioning()).toList();
+  }
+
+  /// Returns why no split or merge can begin now.
+  static Optional<String> obstacle(ClusterState state) {
+    if (state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED)) {
+      return Optional.of("rebalancing is paused");
+    }
+    return state.hasSplit() || state.hasRingChange() || state.hasTokenMove()
+        ? Optional.of(IN_PROGRESS)
+        : Optional.empty();
+  }
+
+  /// Returns the state in which a split or merge has begun, with its reason.
+  ///
+  /// @throws HalcyonException with `Invalid` if the shard cannot split
+  static ClusterState begun(ClusterState state, ShardingDecision decision, long nowMillis) {
+    ShardingDecision.Builder recorded = decision.toBuilder().setMillis(nowMillis);
+    ShardId shard = new ShardId(decision.getShard());
+    ClusterState after;
+    if (decision.getCause() == ShardingDecision.Cause.COLD) {
+      var pace = ChangeRingRequest.newBuilder().setBytesPerSecond(MERGE_BYTES_PER_SECOND).build();
+      after =
+          new RingPlans(pace, nowMillis)
+              .merged(state, shard, new ShardId(decision.getOtherShard()));
+    } else {
+      after = ShardSplits.begin(state, shard);
+      recorded.setOtherShard(after.getSplit().getChild());
+    }
+    ShardingState.Builder sharding =
+        state.getSharding().toBuilder()
+            .addDecisions(0, recorded)
+            .setTargetPending(decision.getTargetNode() != 0);
+    if (sharding.getDecisionsCount() > DECISIONS_MAX) {
+      sharding.removeDecisions(DECISIONS_MAX);
+    }
+    return after.toBuilder().setSharding(sharding).build();
+  }
+}

@@ -1,0 +1,192 @@
+package io.halcyon.node.sharding;
+
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.MachineLoad;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.proto.v1.ShardingDecision.Cause;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The splits and merges that one observation of the cluster calls for. Pure.
+///
+/// Two shards that may merge are together far below every threshold of a split: at most 1/8 of the
+/// size, 1/5 of the lowest rate, and one node's fair share of the ring. So a merge never causes a
+/// split, and the halves of a split never merge, until size, load or nodes change.
+final class ShardingRules {
+  private static final double CPU_SATURATED = 0.8;
+  private static final double CPU_SPARE = 0.6;
+
+  /// A shard splits if it owns more than this many fair shares of a node.
+  private static final double FAIR_SHARES_MAX = 1.4;
+
+  /// Hashing spreads keys evenly, so a shard with so many times the mean per token owes that to a
+  /// few shard keys. No split divides those, and it would split without end.
+  private static final double SIZE_SKEW_MAX = 3;
+
+  private static final double LOAD_SKEW_MAX = 6;
+
+  /// A saturated machine is blamed on a shard that has this part of its node's requests.
+  private static final double DOMINANT_PART = 2 / 3.0;
+
+  private final ShardingConfig config;
+  private final ClusterState state;
+  private final ClusterUsage usage;
+  private final double totalBytes;
+  private final double totalRate;
+  private final List<NodeRecord> activeNodes;
+  private final Map<Long, Double> rateByLeader;
+
+  ShardingRules(ShardingConfig config, ClusterState state, ClusterUsage usage) {
+    this.config = config;
+    this.state = state;
+    this.usage = usage;
+    this.totalBytes = usage.total(shard -> (double) shard.bytes());
+    this.totalRate = usage.total(ShardUsage::rate);
+    this.activeNodes =
+        ShardingRecords.members(state).stream()
+            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
+            .toList();
+    this.rateByLeader =
+        usage.shards().stream()
+            .collect(Collectors.toMap(ShardUsage::leader, ShardUsage::rate, Double::sum));
+  }
+
+  /// Returns each reason to split a shard, held back if a split would not help.
+  List<ShardingDecision> splits(ShardUsage shard) {
+    return Stream.of(bySize(shard), byNodes(shard), byLoad(shard))
+        .flatMap(Optional::stream)
+        .map(split -> split.setShard(shard.id()).build())
+        .toList();
+  }
+
+  private Optional<ShardingDecision.Builder> bySize(ShardUsage shard) {
+    if (shard.bytes() < config.splitBytes()) {
+      return Optional.empty();
+    }
+    var split =
+        decision(
+            Cause.SIZE,
+            String.format(
+                Locale.ROOT,
+                "%,d MiB on disk; the limit is %,d MiB",
+                shard.bytes() >> 20,
+                config.splitBytes() >> 20));
+    if (shard.purging()) {
+      split.setHeldBack("its size still includes the other half of its last split");
+    } else if (shard.bytes() > SIZE_SKEW_MAX * shard.share() * totalBytes) {
+      split.setHeldBack("most of its data is under a few shard keys, which a split cannot divide");
+    }
+    return Optional.of(split);
+  }
+
+  private Optional<ShardingDecision.Builder> byNodes(ShardUsage shard) {
+    int nodes = activeNodes.size();
+    if (!spreadsOver(nodes, shard) || shard.share() * nodes <= FAIR_SHARES_MAX) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        decision(
+            Cause.NODES,
+            String.format(
+                Locale.ROOT,
+                "owns %.3g%% of the ring; the fair share of each of %d nodes is %.3g%%",
+                100 * shard.share(),
+                nodes,
+                100.0 / nodes)));
+  }
+
+  /// While every node holds all data, more shards add two-phase commits and no capacity.
+  private boolean spreadsOver(int nodes, ShardUsage shard) {
+    String setting = state.getSettingsOrDefault(ClusterSettings.REPLICATION, "");
+    int replication =
+        setting.isEmpty() ? shard.record().getReplicasCount() : Integer.parseInt(setting);
+    return nodes > replication && nodes > state.getSharding().getChosenForNodes();
+  }
+
+  private Optional<ShardingDecision.Builder> byLoad(ShardUsage shard) {
+    MachineLoad machine = usage.machines().get(shard.leader());
+    if (machine == null || !isOverloaded(shard, machine)) {
+      return Optional.empty();
+    }
+    var split =
+        decision(
+            Cause.LOAD,
+            String.format(
+                Locale.ROOT,
+                "%,.0f requests/s; the machine of its leader n%d is at %.0f%% CPU",
+                shard.rate(),
+                shard.leader(),
+                100 * machine.getCpu()));
+    if (shard.hottestKeyRate() > shard.rate() / 2) {
+      split.setHeldBack("most requests are for one key; see halcyon admin hot");
+    } else if (shard.rate() > LOAD_SKEW_MAX * shard.share() * totalRate) {
+      split.setHeldBack("most requests are for a few shard keys, which a split cannot divide");
+    } else if (usage.machines().values().stream().allMatch(other -> same(machine, other))) {
+      split.setHeldBack("all nodes share one machine");
+    } else {
+      nodeWithSpareCpu(machine)
+          .ifPresentOrElse(
+              split::setTargetNode,
+              () -> split.setHeldBack("no other machine has spare CPU; add a node"));
+    }
+    return Optional.of(split);
+  }
+
+  private boolean isOverloaded(ShardUsage shard, MachineLoad machine) {
+    return shard.rate() >= config.splitRate()
+        || (shard.rate() >= config.saturatedSplitRate()
+            && machine.getCpu() >= CPU_SATURATED
+            && shard.rate() >= DOMINANT_PART * rateByLeader.getOrDefault(shard.leader(), 0.0));
+  }
+
+  private Optional<Long> nodeWithSpareCpu(MachineLoad busy) {
+    return activeNodes.stream()
+        .filter(node -> !node.getDraining() && node.getSlow().isEmpty())
+        .map(NodeRecord::getId)
+        .filter(node -> {
+          MachineLoad machine = usage.machines().get(node);
+          return machine != null && !same(machine, busy) && machine.getCpu() < CPU_SPARE;
+        })
+        .min(Comparator.comparingDouble(node -> rateByLeader.getOrDefault(node, 0.0)));
+  }
+
+  private static boolean same(MachineLoad one, MachineLoad other) {
+    return one.getId().equals(other.getId());
+  }
+
+  boolean isSmallAndCold(ShardUsage shard) {
+    return shard.bytes() < config.mergeBytes() && shard.rate() < config.mergeRate();
+  }
+
+  /// Returns the merge of two small, cold shards, held back if the cluster needs both.
+  ShardingDecision merge(ShardUsage source, ShardUsage target) {
+    var merge =
+        decision(
+            Cause.COLD,
+            String.format(
+                Locale.ROOT,
+                "small and cold: %,d MiB and %,.0f requests/s together",
+                (source.bytes() + target.bytes()) >> 20,
+                source.rate() + target.rate()));
+    int minimum = state.getSharding().getShardsMin();
+    // Nodes that are down count here, or their return would undo the merge.
+    int nodes = ShardingRecords.members(state).size();
+    if (ShardingRecords.plannedShards(state) <= minimum) {
+      merge.setHeldBack("an operator chose " + minimum + " shards");
+    } else if (spreadsOver(nodes, target) && (source.share() + target.share()) * nodes > 1.001) {
+      merge.setHeldBack("both are needed to spread the data over " + nodes + " nodes");
+    }
+    return merge.setShard(source.id()).setOtherShard(target.id()).build();
+  }
+
+  private static ShardingDecision.Builder decision(Cause cause, String reason) {
+    return ShardingDecision.newBuilder().setCause(cause).setReason(reason);
+  }
+}

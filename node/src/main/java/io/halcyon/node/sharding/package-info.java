@@ -1,0 +1,7 @@
+/// Decides when shards split and merge, and records why. Must not know how a split or a token move
+/// is carried out. Start with {@link io.halcyon.node.sharding.ShardingPolicy}, which {@link
+/// io.halcyon.node.sharding.AutoSharder} runs at the system shard's leader.
+@NullMarked
+package io.halcyon.node.sharding;
+
+import org.jspecify.annotations.NullMarked;

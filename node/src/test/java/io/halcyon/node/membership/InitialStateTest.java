@@ -1,0 +1,25 @@
+package io.halcyon.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.v1.ClusterState;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InitialStateTest {
+  @ParameterizedTest
+  @CsvSource({"1,1,0, 1,1", "3,3,0, 1,1", "5,5,0, 1,1", "6,3,0, 6,1", "3,3,6, 6,6", "6,3,2, 2,2"})
+  void aClusterStartsWithTheChosenShardsOrAsFewAsItsNodesNeed(
+      int nodes, int replication, int chosen, int shards, int minimum) {
+    List<HelloResponse> members = Collections.nCopies(nodes, HelloResponse.getDefaultInstance());
+
+    ClusterState state = InitialState.of("c", members, chosen, replication);
+
+    assertThat(Set.copyOf(state.getRing().getShardsList())).hasSize(shards);
+    assertThat(state.getSharding().getShardsMin()).isEqualTo(minimum);
+  }
+}

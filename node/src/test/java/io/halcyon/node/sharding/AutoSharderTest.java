@@ -1,0 +1,193 @@
+package io.halcyon.node.sharding;
+
+import static io.halcyon.node.sharding.ModelCluster.CONFIG;
+import static io.halcyon.node.sharding.ModelCluster.GIB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.node.placement.SplitPlacement;
+import io.halcyon.proto.v1.AddShard;
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.proto.v1.RemoveShard;
+import io.halcyon.proto.v1.ReplicaMove;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.proto.v1.SplitShard;
+import io.halcyon.proto.v1.UndoRingChange;
+import io.halcyon.rpc.release.Levels;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Each reason for a split or merge, and each reason to hold one back.
+class AutoSharderTest {
+  private final ModelCluster one = new ModelCluster(1, CONFIG);
+  private final ModelCluster three = new ModelCluster(3, CONFIG);
+
+  private static void settlesAt(ModelCluster cluster, int shards, String... heldBack) {
+    cluster.settle();
+    assertThat(cluster.shards()).isEqualTo(shards);
+    assertThat(cluster.heldBack()).containsExactly(heldBack);
+  }
+
+  @Test
+  void aLargeShardSplitsOnceAlthoughBothHalvesKeepItsFilesForAWhile() {
+    one.bytes = 5 * GIB;
+    one.poll(10);
+    assertThat(one.heldBack())
+        .containsExactly("its size still includes the other half of its last split");
+
+    settlesAt(one, 2);
+    assertThat(one.decisions)
+        .extracting(ShardingDecision::getReason)
+        .containsExactly("5,120 MiB on disk; the limit is 4,096 MiB");
+    assertThat(one.meters.counter("halcyon.sharding.decisions", "cause", "size").count()).isOne();
+  }
+
+  @Test
+  void halvesMergeOnlyFarBelowTheSizeThatSplitThem() {
+    one.bytes = 5 * GIB;
+    settlesAt(one, 2);
+    one.bytes = GIB;
+    settlesAt(one, 2);
+    one.bytes = GIB / 4;
+    settlesAt(one, 1);
+  }
+
+  @Test
+  void oneLargeShardKeyDoesNotSplitWithoutEnd() {
+    one.keyBytes = 50 * GIB;
+    settlesAt(one, 2, "most of its data is under a few shard keys, which a split cannot divide");
+  }
+
+  @Test
+  void loadMustLastUnderOneSystemLeader() {
+    one.rate = 30_000;
+    one.poll(4);
+    one.rate = 0;
+    one.poll(1);
+    one.rate = 30_000;
+    one.poll(4);
+    one.term++;
+    assertThat(one.heldBack()).isEmpty();
+    one.poll(4);
+    assertThat(one.heldBack())
+        .containsExactly("has lasted 45 s of 60 s (node.sharding.split-after)");
+    assertThat(one.meters.get("halcyon.sharding.held.back").tag("cause", "load").gauge().value())
+        .isOne();
+
+    settlesAt(one, 2);
+    assertThat(one.leaders()).extracting(ReplicaStatus::getLeaderNode).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aSaturatedLeaderGivesHalfItsLoadToTheMachineWithSpareCpu() {
+    three.rate = 9_000;
+    settlesAt(three, 3);
+    three.cpuOfNode = node -> List.of(0.95, 0.7, 0.2).get((int) node - 1);
+
+    settlesAt(three, 4);
+    assertThat(three.leaders())
+        .extracting(ReplicaStatus::getLeaderNode)
+        .containsExactly(2L, 3L, 1L, 3L);
+  }
+
+  @Test
+  void theNewHalfMovesToAMachineWithSpareCpuThatHasNoReplicaOfIt() {
+    three.addNodes(1);
+    three.edit(state -> state.setShards(3, state.getShards(1).toBuilder().setId(3)));
+
+    assertThat(SplitPlacement.separated(three.state, 1, 3, 4).getShards(3).getMove())
+        .isEqualTo(ReplicaMove.newBuilder().setFrom(2).setTo(4).build());
+
+    three.edit(state -> state.getNodesBuilder(1).putLabels("zone", "only-here"));
+    assertThat(SplitPlacement.separated(three.state, 1, 3, 4)).isEqualTo(three.state);
+  }
+
+  @Test
+  void loadDoesNotSplitWithoutAnotherMachineThatHasSpareCpu() {
+    one.rate = 100_000;
+    one.cpuOfNode = _ -> 0.9;
+    settlesAt(one, 1, "no other machine has spare CPU; add a node");
+    one.oneMachine = true;
+    settlesAt(one, 1, "all nodes share one machine");
+  }
+
+  @Test
+  void aHotKeyDoesNotSplit() {
+    one.rate = 10_000;
+    one.keyRate = 30_000;
+    settlesAt(one, 1, "most requests are for one key; see halcyon admin hot");
+  }
+
+  @Test
+  void addedNodesCauseSplitsAndOnlyTheirRemovalUndoesThem() {
+    String needed = "both are needed to spread the data over 6 nodes";
+    one.addNodes(3);
+    settlesAt(one, 8, needed);
+    one.edit(state ->
+        state.getNodesBuilderList().subList(4, 6).forEach(node -> node.setLiveness(Liveness.DOWN)));
+    settlesAt(one, 8, needed);
+    one.edit(state ->
+        state
+            .getNodesBuilderList()
+            .subList(3, 6)
+            .forEach(node -> node.setLiveness(Liveness.ACTIVE).setDecommissioning(true)));
+    settlesAt(one, 1);
+  }
+
+  @Test
+  void anUpgradedClusterDoesNothingBeforeFinalizationAndThenKeepsItsCount() {
+    three.edit(state -> state.clearSharding().setLevel(Levels.SPLITS - 1));
+    three.command(ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
+    three.bytes = 20 * GIB;
+    settlesAt(three, 4);
+    assertThat(three.state.hasSharding()).isFalse();
+
+    three.edit(state -> state.setLevel(Levels.SPLITS));
+    settlesAt(three, 8);
+    three.bytes = 0;
+    settlesAt(three, 4, "an operator chose 4 shards");
+  }
+
+  @Test
+  void anOperatorsCommandsAreNotUndone() {
+    one.poll(1);
+    one.command(ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(1)));
+    settlesAt(one, 2, "an operator chose 2 shards");
+    one.addNodes(3);
+    one.command(
+        ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(2)));
+    settlesAt(one, 1);
+  }
+
+  @Test
+  void anUndoneMergeIsNotTriedAgain() {
+    three.poll(21);
+    assertThat(three.state.getRingChange().getLeaving()).isPositive();
+    three.command(ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()));
+    settlesAt(three, 3, "an operator chose 3 shards");
+  }
+
+  @Test
+  void aPauseOrAMissingReplicaHoldsASplitBack() {
+    one.bytes = 5 * GIB;
+    one.edit(state -> state.putSettings(ClusterSettings.REBALANCE, ClusterSettings.PAUSED));
+    settlesAt(one, 1, "rebalancing is paused");
+    one.edit(state ->
+        state
+            .removeSettings(ClusterSettings.REBALANCE)
+            .getNodesBuilder(0)
+            .setLiveness(Liveness.DOWN));
+    settlesAt(one, 1, "the replica of s1 on n1 is unavailable");
+  }
+
+  @Test
+  void zeroDurationsDisableSplitsAndMerges() {
+    var off = new ModelCluster(2, new ShardingConfig(GIB, 1_000, Duration.ZERO, Duration.ZERO));
+    settlesAt(off, 2, "disabled: node.sharding.merge-after is 0");
+    off.bytes = 5 * GIB;
+    settlesAt(off, 2, "disabled: node.sharding.split-after is 0");
+  }
+}

@@ -1,0 +1,244 @@
+package io.halcyon.node.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.Ring;
+import io.halcyon.core.testing.FakeClock;
+import io.halcyon.node.movement.RingPlans;
+import io.halcyon.node.placement.Placement;
+import io.halcyon.node.replica.Rings;
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.ShardSplit;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.proto.v1.ShardingState;
+import io.halcyon.rpc.release.Levels;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongToDoubleFunction;
+import java.util.function.UnaryOperator;
+
+/// A cluster without servers, run by the real {@link AutoSharder} and {@link Placement}. Data and
+/// load are spread evenly over the tokens, except for one key. Whatever begins in a poll is
+/// finished before the next; the halves of a split keep the parent's size for a while.
+final class ModelCluster implements AutoSharder.Host {
+  static final long GIB = 1L << 30;
+  static final ShardingConfig CONFIG =
+      new ShardingConfig(4 * GIB, 20_000, Duration.ofMinutes(1), Duration.ofMinutes(5));
+
+  private static final Duration POLL = Duration.ofSeconds(15);
+  private static final Duration PURGE = Duration.ofMinutes(2);
+
+  private record Purge(long bytes, long untilMillis) {}
+
+  long bytes;
+  double rate;
+  byte[] key = StoredKey.kv(new byte[] {1});
+  long keyBytes;
+  double keyRate;
+  DoubleSupplier rateNoise = () -> 1;
+  LongToDoubleFunction cpuOfNode = _ -> 0.1;
+  boolean oneMachine;
+  long term = 1;
+  ClusterState state;
+
+  final List<ShardingDecision> decisions = new ArrayList<>();
+  final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+  private final FakeClock clock = new FakeClock();
+  private final AutoSharder sharder;
+  private final Map<Integer, Purge> purges = new HashMap<>();
+  private Map<Integer, ReplicaStatus> statuses = Map.of();
+
+  /// Starts three nodes.
+  ModelCluster(int shards, ShardingConfig config) {
+    sharder = new AutoSharder(this, config, true, clock, new ShardingMetrics(meters));
+    ClusterState.Builder first =
+        ClusterState.newBuilder()
+            .setLevel(Levels.SPLITS)
+            .putSettings(ClusterSettings.REPLICATION, "3")
+            .setSharding(ShardingState.newBuilder().setShardsMin(1));
+    TreeMap<ShardId, Integer> vnodes = new TreeMap<>();
+    for (int id = 0; id <= shards; id++) {
+      ShardRecord.Builder shard = first.addShardsBuilder().setId(id);
+      for (int i = 0; i < 3; i++) {
+        shard.addReplicasBuilder().setNode((id + i) % 3 + 1);
+      }
+      vnodes.put(new ShardId(id), 16);
+    }
+    vnodes.remove(ShardId.SYSTEM);
+    state = first.setRing(Rings.record(Ring.initial(vnodes))).build();
+    addNodes(3);
+  }
+
+  void edit(Consumer<ClusterState.Builder> edit) {
+    ClusterState.Builder after = state.toBuilder();
+    edit.accept(after);
+    state = after.build();
+  }
+
+  void addNodes(int count) {
+    for (int i = 0; i < count; i++) {
+      int id = state.getNodesCount() + 1;
+      edit(after -> after.addNodesBuilder().setId(id).setLiveness(NodeRecord.Liveness.ACTIVE));
+    }
+  }
+
+  void command(ChangeRingRequest.Builder request) {
+    state = ShardingRecords.afterCommand(state, new RingPlans(request.build(), 0).apply(state));
+  }
+
+  int shards() {
+    return state.getShardsCount() - 1;
+  }
+
+  Collection<ReplicaStatus> leaders() {
+    return statuses.values();
+  }
+
+  List<String> heldBack() {
+    return sharder.heldBack().stream().map(ShardingDecision::getHeldBack).distinct().toList();
+  }
+
+  /// Runs until nothing has been decided for longer than any timer.
+  void settle() {
+    int limit = decisions.size() + 300;
+    int before;
+    do {
+      before = decisions.size();
+      assertThat(before).as("decisions without coming to rest").isLessThan(limit);
+      poll(40);
+    } while (decisions.size() > before);
+  }
+
+  void poll(int times) {
+    for (int i = 0; i < times; i++) {
+      clock.advance(POLL);
+      finishRingChange();
+      moveReplicas();
+      measure();
+      sharder.round();
+      if (state.hasSplit() || state.hasRingChange()) {
+        decisions.add(state.getSharding().getDecisions(0));
+      }
+    }
+  }
+
+  private void finishRingChange() {
+    ClusterState.Builder after = state.toBuilder().clearSplit().clearRingChange();
+    if (state.hasSplit()) {
+      ShardSplit split = state.getSplit();
+      RingRecord.Builder ring = after.getRingBuilder();
+      for (int i = 0; i < ring.getTokensCount(); i++) {
+        if (ring.getShards(i) == split.getParent()
+            && Long.compareUnsigned(ring.getTokens(i), split.getFirstToken()) >= 0) {
+          ring.setShards(i, split.getChild());
+        }
+      }
+      long shared = Objects.requireNonNull(statuses.get(split.getParent())).getStoreBytes();
+      Purge purge = new Purge(shared, clock.millis() + PURGE.toMillis());
+      purges.putAll(Map.of(split.getParent(), purge, split.getChild(), purge));
+    } else if (state.hasRingChange()) {
+      int leaving = state.getRingChange().getLeaving();
+      after.setRing(state.getRingChange().getGoal()).clearShards();
+      state.getShardsList().stream()
+          .filter(shard -> leaving == 0 || shard.getId() != leaving)
+          .forEach(after::addShards);
+    }
+    state = after.build();
+  }
+
+  private void moveReplicas() {
+    ClusterState before;
+    do {
+      before = state;
+      ClusterState.Builder after = Placement.next(state, Set.of(), true).toBuilder();
+      for (ShardRecord.Builder shard : after.getShardsBuilderList()) {
+        shard.getReplicasBuilderList().stream()
+            .filter(replica -> replica.getNode() == shard.getMove().getFrom())
+            .forEach(replica -> replica.setNode(shard.getMove().getTo()));
+        shard.clearMove();
+      }
+      state = after.build();
+    } while (!state.equals(before));
+  }
+
+  private void measure() {
+    Ring ring = Rings.parse(state.getRing());
+    Map<Integer, Double> shares = ClusterUsage.shares(ring);
+    purges.values().removeIf(purge -> purge.untilMillis() <= clock.millis());
+    statuses = new TreeMap<>();
+    for (ShardRecord shard : state.getShardsList().subList(1, state.getShardsCount())) {
+      double share = shares.getOrDefault(shard.getId(), 0.0);
+      boolean hasKey = ring.ownerIdOf(StoredKey.token(key)) == shard.getId();
+      Purge purge = purges.get(shard.getId());
+      long own = (long) (share * (double) bytes) + (hasKey ? keyBytes : 0);
+      ReplicaStatus.Builder status =
+          ReplicaStatus.newBuilder()
+              .setShard(shard.getId())
+              .setLeaderNode(shard.getReplicas(0).getNode())
+              .setPurging(purge != null)
+              .setStoreBytes(purge == null ? own : purge.bytes());
+      status
+          .getLoadBuilder()
+          .addVnodesBuilder()
+          .setToken(ring.token(state.getRing().getShardsList().indexOf(shard.getId())))
+          .setRate(share * rate * rateNoise.getAsDouble() + (hasKey ? keyRate : 0));
+      // Every shard reports the key, as a parent does just after a split.
+      status.getLoadBuilder().addHotKeysBuilder().setKey(ByteString.copyFrom(key)).setRate(keyRate);
+      statuses.put(shard.getId(), status.build());
+    }
+  }
+
+  @Override
+  public GetClusterResponse report(NodeRecord node) {
+    long id = node.getId();
+    GetClusterResponse.Builder report = GetClusterResponse.newBuilder();
+    report
+        .getMachineBuilder()
+        .setId(oneMachine ? "m" : "m" + id)
+        .setCpu(cpuOfNode.applyAsDouble(id));
+    for (ShardRecord shard : state.getShardsList()) {
+      ReplicaStatus status = statuses.get(shard.getId());
+      if (status != null && shard.getReplicasList().stream().anyMatch(r -> r.getNode() == id)) {
+        report.addReplicas(status.toBuilder().setNode(id));
+      }
+    }
+    return report.build();
+  }
+
+  @Override
+  public long term() {
+    return term;
+  }
+
+  @Override
+  public ClusterState current() {
+    return state;
+  }
+
+  @Override
+  public ClusterState change(UnaryOperator<ClusterState> change) {
+    state = change.apply(state);
+    return state;
+  }
+}
