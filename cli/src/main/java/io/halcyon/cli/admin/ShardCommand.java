@@ -71,13 +71,14 @@ final class ShardCommand implements Runnable {
     line.addSubcommand(new Add(terminal));
     line.addSubcommand(new Remove(terminal));
     line.addSubcommand(new Move(terminal));
+    line.addSubcommand(new ShardDecisionsCommand(terminal));
     return line;
   }
 
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "name what to do: list, split, add, remove, move-vnode");
+        spec.commandLine(), "name what to do: list, split, add, remove, move-vnode, decisions");
   }
 
   @Command(name = "list", header = "Shows each shard's share of the hash ring and its load.")

@@ -86,7 +86,9 @@ public final class ClusterAdmin {
         .forEach(node -> response.addAllReplicas(statusOf(node, reports.get(node), map)));
     reports.values().stream()
         .filter(report -> report.state() == Future.State.SUCCESS)
-        .forEach(report -> response.addAllClocks(report.resultNow().getClocksList()));
+        .map(Future::resultNow)
+        .forEach(report ->
+            response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
     return response.build();
   }

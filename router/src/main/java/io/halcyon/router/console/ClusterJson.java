@@ -9,11 +9,13 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.VnodeLoad;
 import io.halcyon.router.activity.Recent;
 import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.admin.Finding;
+import io.halcyon.router.admin.ShardingReport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +24,8 @@ import java.util.Map;
 
 /// Writes a cluster as the console's page wants it: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, ends as parts of the whole, from 0 to 1),
-/// `hot` virtual nodes, `events`, and `change` while tokens are to move.
+/// `hot` virtual nodes, `events`, `decisions` about splits and merges, and `change` while tokens
+/// are to move.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
@@ -42,7 +45,25 @@ final class ClusterJson {
     return Json.object(json -> {
       new ClusterJson(cluster, json).write(Checkup.of(cluster));
       Json.dated(json, "events", events, what -> json.writeStringField("what", what));
+      decisions(cluster, json);
     });
+  }
+
+  private static void decisions(GetClusterResponse cluster, JsonGenerator json) throws IOException {
+    List<ShardingDecision> decisions = ShardingReport.decisions(cluster);
+    Json.objects(
+        json,
+        "decisions",
+        decisions,
+        decision -> {
+          json.writeNumberField("atMillis", decision.getMillis());
+          json.writeStringField("action", ShardingReport.change(decision));
+          json.writeStringField("reason", decision.getReason());
+          json.writeStringField("heldBack", decision.getHeldBack());
+        });
+    if (decisions.isEmpty()) {
+      json.writeStringField("whyNoDecisions", ShardingReport.whyNone(cluster.getState()));
+    }
   }
 
   private void write(List<Finding> findings) throws IOException {

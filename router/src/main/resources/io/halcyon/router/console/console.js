@@ -151,7 +151,7 @@ function cell(kind, ...content) {
 }
 // A table that has not changed is left alone, and with it what somebody has selected in it.
 function table(id, items, none, cells) {
-  const content = JSON.stringify(items);
+  const content = JSON.stringify([items, none]);
   if (shown.get(id) === content) return;
   shown.set(id, content);
   $(id).replaceChildren(...(items.length ? items.map(cells) : [[element("td", none, { class: "soft", colspan: 6 })]]).map(all => {
@@ -166,6 +166,9 @@ function happenings(cluster) {
     cell("", element("span", null, { class: "dot", style: `background:${colour(vnode.shard)}` }), `s${vnode.shard}`),
     cell("", element("code", vnode.token.slice(0, 6) + "…", { title: vnode.token })),
     cell("number", Math.round(vnode.rate).toLocaleString("en")), cell("number", `${Math.round(100 * vnode.share)} %`)]);
+  table("decisions", cluster.decisions, cluster.whyNoDecisions, each => [
+    cell("soft", each.heldBack ? "held back" : new Date(each.atMillis).toLocaleString()),
+    cell("", each.action), cell("", each.reason), cell("soft", each.heldBack || "–")]);
   table("events", cluster.events, "None since this router started.", event => [time(event.atMillis), element("td", event.what, { style: "width:100%" })]);
 }
 

@@ -1,0 +1,51 @@
+package io.halcyon.cli.admin;
+
+import io.halcyon.cli.output.Printer;
+import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.router.admin.ShardingReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// Explains automatic splits and merges.
+@Command(
+    name = "decisions",
+    header = "Shows why shards were split or merged automatically, and what is held back.",
+    description = "Lists the changes that are held back now, then the last 16 that were begun.")
+final class ShardDecisionsCommand implements Callable<Integer> {
+  @Mixin private final AdminOptions options = new AdminOptions();
+  private final Terminal terminal;
+
+  ShardDecisionsCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    try (var admin = options.connect()) {
+      GetClusterResponse cluster = admin.cluster();
+      List<Row> rows =
+          ShardingReport.decisions(cluster).stream().map(ShardDecisionsCommand::row).toList();
+      if (rows.isEmpty()) {
+        terminal.err().println(ShardingReport.whyNone(cluster.getState()));
+      }
+      new Printer(terminal, options.format()).rows(rows);
+      return 0;
+    }
+  }
+
+  private static Row row(ShardingDecision decision) {
+    boolean begun = decision.getHeldBack().isEmpty();
+    return Row.of("change", ShardingReport.change(decision))
+        .with("begun", begun ? Instant.ofEpochSecond(decision.getMillis() / 1000).toString() : null)
+        .with("cause", decision.getCause().name().toLowerCase(Locale.ROOT))
+        .with("reason", decision.getReason())
+        .with("heldBack", begun ? null : decision.getHeldBack());
+  }
+}

@@ -1,0 +1,142 @@
+package io.halcyon.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.cli.Run;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.node.sharding.ShardingConfig;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import io.halcyon.verify.database.ClientDatabase;
+import io.halcyon.verify.run.Disturbance;
+import io.halcyon.verify.run.FaultLog;
+import io.halcyon.verify.run.RunSpec;
+import io.halcyon.verify.run.Runner;
+import io.halcyon.verify.run.Stop;
+import io.halcyon.verify.run.Verification;
+import io.halcyon.verify.run.Watcher;
+import io.halcyon.verify.workload.Decision;
+import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.WorkloadKind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/// A small `halcyon chaos --grow-to`: under the workloads of `halcyon verify`, one shard splits for
+/// a new node although a node is killed, and the shards merge when the new node has left.
+class GrowthIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final ShardingConfig EAGER =
+      new ShardingConfig(1L << 30, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+  @Test
+  void aClusterGrowsAndShrinksByItselfAndSaysWhy() throws Exception {
+    try (var cluster =
+            Halcyon.cluster(3).shards(0).nodeSettings(node -> node.withSharding(EAGER)).start();
+        var database = new ClientDatabase(cluster.endpoints(), "growth/", Duration.ofSeconds(30))) {
+      assertThat(dataShards(cluster.admin().cluster().getState())).isOne();
+
+      Verification verification =
+          new Runner(
+                  new RunSpec(1, PATIENCE.multipliedBy(3), 2, 10, 100_000, PATIENCE),
+                  database,
+                  SystemClock.INSTANCE,
+                  Watcher.NOBODY)
+              .run(
+                  List.of(WorkloadKind.BANK, WorkloadKind.LIST_APPEND, WorkloadKind.FEED),
+                  new Resizing(cluster),
+                  new Judge(64L << 20));
+
+      assertThat(verification.workloads())
+          .allSatisfy(
+              each -> assertThat(each.decision()).as(each.headline()).isEqualTo(Decision.VALID));
+      String[] said = {
+        "split s1, creating s2",
+        "owns 100% of the ring; the fair share of each of 4 nodes is 25.0%",
+        "merge s",
+        "small and cold"
+      };
+      assertThat(admin(cluster, "shard", "decisions").out()).contains(said);
+      URI console = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json");
+      try (var page = console.toURL().openStream()) {
+        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains(said);
+      }
+    }
+  }
+
+  private record Resizing(EmbeddedCluster cluster) implements Disturbance {
+    @Override
+    public void run(Stop stop, FaultLog faults) {
+      try {
+        cluster.addNode();
+        // The child has its record from the begin of the split.
+        await(
+            "a split",
+            () -> dataShards(cluster.node(2).running().orElseThrow().view().current()) > 1);
+        cluster.node(2).kill();
+        cluster.node(2).start();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      awaitEqualReplicas(4);
+      await(
+          "a merge that is held back",
+          () ->
+              admin(cluster, "shard", "decisions").out().contains("spread the data over 4 nodes"));
+      // Refused while a stalled node counts as down.
+      await("decommissioning", () -> admin(cluster, "node", "decommission", "n4").code() == 0);
+      awaitEqualReplicas(1);
+    }
+
+    private void awaitEqualReplicas(int shards) {
+      await(
+          shards + " shards",
+          () -> {
+            ClusterState state = cluster.admin().cluster().getState();
+            return dataShards(state) == shards
+                && !state.hasSplit()
+                && state.getShardsList().stream().noneMatch(ShardRecord::hasMove);
+          });
+      await(
+          "a complete comparison",
+          () -> {
+            Run comparison = admin(cluster, "compare-replicas");
+            assertThat(comparison.out()).doesNotContain("different");
+            return comparison.code() == 0;
+          });
+    }
+
+    @Override
+    public boolean endsRun() {
+      return true;
+    }
+  }
+
+  private static int dataShards(ClusterState state) {
+    return state.getShardsCount() - 1;
+  }
+
+  private static Run admin(EmbeddedCluster cluster, String... words) {
+    List<String> line = new ArrayList<>(List.of("admin"));
+    line.addAll(List.of(words));
+    line.add("--router=" + cluster.routerAddress());
+    return Run.halcyon(line);
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.halcyon.router.admin;
+
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.ShardingDecision;
+import io.halcyon.rpc.release.Levels;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Automatic splits and merges as the console and `halcyon admin` show them.
+public final class ShardingReport {
+  private ShardingReport() {}
+
+  /// Returns those that are held back, then those that were begun, the newest first.
+  public static List<ShardingDecision> decisions(GetClusterResponse cluster) {
+    return Stream.concat(
+            cluster.getHeldBackList().stream(),
+            cluster.getState().getSharding().getDecisionsList().stream())
+        .toList();
+  }
+
+  /// Returns for instance `split s1, creating s2`.
+  public static String change(ShardingDecision decision) {
+    String other = "s" + decision.getOtherShard();
+    if (decision.getCause() == ShardingDecision.Cause.COLD) {
+      return "merge s" + decision.getShard() + " into " + other;
+    }
+    return "split s"
+        + decision.getShard()
+        + (decision.getOtherShard() == 0 ? "" : ", creating " + other);
+  }
+
+  /// Returns what to say if there are no decisions.
+  public static String whyNone(ClusterState state) {
+    return Levels.of(state) < Levels.SPLITS
+        ? "Automatic splits need cluster version " + Levels.SPLITS + "; see halcyon admin upgrade."
+        : "No shard has needed a split or merge.";
+  }
+}
