@@ -53,6 +53,11 @@ public final class LocalCluster implements ClusterDriver {
   ///
   /// @throws IllegalStateException if the backend is not to be had here
   public LocalCluster(LocalSpec spec, Commands commands) {
+    this(spec, commands, spec.nodes());
+  }
+
+  /// Prepares a cluster that its first `founders` nodes bootstrap; the others join when started.
+  public LocalCluster(LocalSpec spec, Commands commands, int founders) {
     this.commands = commands;
     this.spec = spec;
     try {
@@ -67,9 +72,10 @@ public final class LocalCluster implements ClusterDriver {
     Runtime.getRuntime().addShutdownHook(endAtExit);
     String contacts =
         nodes.stream()
+            .limit(founders)
             .map(node -> hosts.address(node, Hosts.Listener.RPC))
             .collect(Collectors.joining(","));
-    nodes.forEach(node -> add(node, nodeArguments(node, contacts)));
+    nodes.forEach(node -> add(node, nodeArguments(node, contacts, founders)));
     routers.forEach(router -> {
       add(router, routerArguments(router, contacts));
       routerAddresses.add(hosts.address(router, Hosts.Listener.RPC));
@@ -80,7 +86,7 @@ public final class LocalCluster implements ClusterDriver {
     return IntStream.rangeClosed(1, count).mapToObj(id).toList();
   }
 
-  private List<String> nodeArguments(ServerId id, String contacts) {
+  private List<String> nodeArguments(ServerId id, String contacts, int founders) {
     List<String> arguments = new ArrayList<>();
     arguments.addAll(
         List.of(
@@ -91,7 +97,7 @@ public final class LocalCluster implements ClusterDriver {
             "--node.http-listen=" + hosts.address(id, Hosts.Listener.HTTP),
             "--node.tls.insecure=true",
             "--node.membership.join=" + contacts,
-            "--node.membership.bootstrap-nodes=" + spec.nodes(),
+            "--node.membership.bootstrap-nodes=" + (id.number() <= founders ? founders : 0),
             "--node.membership.shards=" + spec.shards(),
             "--node.membership.replication=" + REPLICATION));
     if (spec.disks().isPresent()) {

@@ -139,6 +139,20 @@ public sealed interface Fault {
   /// Adds a data shard, or ends the one added last, by command; a node is killed meanwhile.
   record Reshard(ServerId killed, Duration after, Duration down) implements Fault {}
 
+  /// Splits a data shard, and kills nodes once the split has begun.
+  ///
+  /// @param choice which shard: a number of any size
+  /// @param after from the begin of the split to the kill
+  record Split(int choice, Victim victim, Duration after, Duration down) implements Fault {
+    /// Which nodes are killed: replicas of the shard, or the node that drives the split.
+    public enum Victim {
+      LEADER,
+      FOLLOWER,
+      QUORUM,
+      SYSTEM_LEADER
+    }
+  }
+
   /// Kills one process after the other, each started again before the next dies, without waiting
   /// until it serves.
   record Roll(List<ServerId> servers, Duration down) implements Fault {
@@ -243,6 +257,11 @@ public sealed interface Fault {
       case Backup _ -> "backup";
       case Reshard f ->
           "add or end a shard, kill -9 %s after %s".formatted(f.killed(), seconds(f.after()));
+      case Split f ->
+          "split, kill -9 of a %s after %d ms"
+              .formatted(
+                  f.victim().name().replace('_', ' ').toLowerCase(Locale.ROOT),
+                  f.after().toMillis());
       case Roll f -> "kill -9 one by one " + f.servers() + ", down " + seconds(f.down());
       case PauseAndKill f ->
           "pause %s for %s, kill -9 %s meanwhile"

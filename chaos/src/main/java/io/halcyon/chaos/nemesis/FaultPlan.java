@@ -78,6 +78,9 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
 
   private static final Duration LIMP_EACH = Duration.ofMillis(50);
 
+  /// About as long as a split takes, so that kills hit each of its steps.
+  private static final int SPLIT_MILLIS = 600;
+
   /// A fault that is to come.
   public record Planned(NemesisKind kind, Fault fault) {}
 
@@ -189,6 +192,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case TRANSFER -> new Fault.Transfer(any(nodes));
       case BACKUP -> new Fault.Backup();
       case RESHARD -> new Fault.Reshard(any(nodes), cut(), down());
+      case SPLIT -> split();
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
       case MAJORITY -> new Fault.Cut(majority(), cut());
       case SHATTER ->
@@ -210,6 +214,16 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case DELAY -> delay();
       case LAG -> new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, LIMP_LENGTH);
     };
+  }
+
+  /// Returns the next kill during a split, outside the rounds.
+  public Fault.Split split() {
+    Fault.Split.Victim[] victims = Fault.Split.Victim.values();
+    return new Fault.Split(
+        random.nextInt(Integer.MAX_VALUE),
+        victims[random.nextInt(victims.length)],
+        Duration.ofMillis(random.nextInt(SPLIT_MILLIS)),
+        down());
   }
 
   private Fault silence(Role role, Means means, Duration length) {

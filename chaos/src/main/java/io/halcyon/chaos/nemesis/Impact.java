@@ -108,6 +108,8 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
           topology.shards().get(f.choice() % topology.shards().size()).leader().stream().toList();
       // A late entry kills every router, and resharding moves keys of every shard.
       case Fault.KillAll _, Fault.LateEntry _, Fault.Reshard _ -> all;
+      // Its victims are chosen only once the split has begun.
+      case Fault.Split _ -> all;
       case Fault.Cut _, Fault.Flap _, Fault.Transfer _, Fault.Backup _ -> List.of();
       case Fault.KillLeader _, Fault.CutLeader _, Fault.CutAhead _, Fault.Silence _ ->
           throw new IllegalArgumentException("not aimed: " + fault);

@@ -6,8 +6,10 @@ import io.halcyon.chaos.cluster.Disks;
 import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
+import io.halcyon.chaos.cluster.rpc.NodeViews;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.v1.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,6 +49,7 @@ public final class Nemesis {
   private final ClusterDriver cluster;
   private final Operator operator;
   private final ReadFaults readFaults;
+  private final SplitKills splitKills;
   private final Duration patience;
 
   /// @param patience how long servers may take to be ready, and replicas to be made anew
@@ -54,6 +58,11 @@ public final class Nemesis {
     this.patience = patience;
     this.operator = new Operator(cluster, patience);
     this.readFaults = new ReadFaults(cluster, patience);
+    this.splitKills = new SplitKills(cluster);
+  }
+
+  public SplitKills splitKills() {
+    return splitKills;
   }
 
   /// Puts in place of a fault that names its victim by a role the same fault with a victim.
@@ -246,6 +255,7 @@ public final class Nemesis {
         kill(List.of(reshard.killed()), reshard.down());
         finished(change);
       }
+      case Fault.Split split -> split(split);
       case Fault.Roll roll -> {
         for (ServerId server : roll.servers()) {
           kill(List.of(server), roll.down());
@@ -283,6 +293,22 @@ public final class Nemesis {
             .nodes()
             .forEach(node -> cluster.machine(node).slowNetwork(Duration.ZERO, Duration.ZERO));
       }
+    }
+  }
+
+  private void split(Fault.Split split) throws InterruptedException {
+    cluster.awaitReady(patience);
+    operator.undoSplit();
+    try (NodeViews views = new NodeViews(cluster)) {
+      splitKills.awaitNoMoves(views, patience);
+      CompletableFuture<Void> command =
+          CompletableFuture.runAsync(
+              () -> operator.split(split.choice()), Thread::startVirtualThread);
+      Optional<ClusterState> begun = splitKills.awaitSplit(views, command::isDone);
+      if (begun.isPresent()) {
+        splitKills.kill(views, begun.get(), split);
+      }
+      finished(command);
     }
   }
 
@@ -434,7 +460,7 @@ public final class Nemesis {
   }
 
   /// Lets real time pass: the length of a fault is part of it, there is nothing to wait for.
-  private static void elapse(Duration time) throws InterruptedException {
+  static void elapse(Duration time) throws InterruptedException {
     new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -54,6 +54,7 @@ public enum NemesisKind {
   BACKUP("backup", "operation", 1, "a backup is taken and verified"),
   RESHARD(
       "reshard", "operation", 3, "a shard is added, or ended again, and a node killed meanwhile"),
+  SPLIT("split", "operation", 3, "a shard is split, and nodes are killed during the split"),
   ISOLATE("isolate", "partition", 2, "one node is cut off from all other servers, routers too"),
   MAJORITY(
       "majority", "partition", 3, "nodes and routers are split into a majority and a minority"),

@@ -33,6 +33,8 @@ final class Operator {
   /// The shard that {@link #changeShards} ends the next time.
   private @Nullable String added;
 
+  private @Nullable String splitOff;
+
   /// @param patience how long the cluster may take to make the replicas of a lost node anew
   Operator(ClusterDriver cluster, Duration patience) {
     this.cluster = cluster;
@@ -102,6 +104,27 @@ final class Operator {
       cluster.operate("admin", "shard", "remove", added, wait);
       added = null;
     }
+  }
+
+  /// Removes the shard that the last {@link #split} created, so that shards do not pile up.
+  void undoSplit() {
+    if (splitOff != null) {
+      cluster.operate("admin", "shard", "remove", splitOff, wait);
+      splitOff = null;
+    }
+  }
+
+  /// Splits a data shard and waits for the end of the split.
+  ///
+  /// @param choice which shard: a number of any size
+  void split(int choice) {
+    List<String> before = shards().stream().sorted().toList();
+    cluster.operate("admin", "shard", "split", before.get(choice % before.size()), wait);
+    splitOff =
+        shards().stream()
+            .filter(shard -> !before.contains(shard))
+            .findAny()
+            .orElseThrow(() -> new IllegalStateException("the split created no shard"));
   }
 
   private Set<String> shards() {

@@ -3,15 +3,19 @@ package io.halcyon.chaos.run;
 import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
+import io.halcyon.chaos.cluster.rpc.NodeViews;
 import io.halcyon.chaos.nemesis.Fault;
 import io.halcyon.chaos.nemesis.FaultPlan;
 import io.halcyon.chaos.nemesis.Impact;
 import io.halcyon.chaos.nemesis.Nemesis;
+import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.chaos.nemesis.SplitKills;
 import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Probe;
 import io.halcyon.chaos.probe.Sample;
 import io.halcyon.chaos.probe.ShardStalls;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.verify.run.Disturbance;
 import io.halcyon.verify.run.FaultLog;
 import io.halcyon.verify.run.Stop;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Faults one after the other; after each the cluster must be available again. Ends the run when it
@@ -28,6 +33,11 @@ import java.util.random.RandomGenerator;
 final class Chaos implements Disturbance {
   /// The end of a run is left calm, so that it is seen that the cluster recovers.
   private static final long CALM_END_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
+  /// How long the workloads run before nodes are added, and after the cluster has grown.
+  private static final Duration AROUND_GROWTH = Duration.ofSeconds(10);
+
+  private static final long GROWTH_CHECK_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
@@ -42,6 +52,7 @@ final class Chaos implements Disturbance {
   private final List<Outage> outages = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private List<Sample> samples = List.of();
+  private Optional<String> growth = Optional.empty();
 
   Chaos(ChaosSpec spec, ClusterDriver cluster, AdminClient admin) {
     this.admin = admin;
@@ -54,14 +65,18 @@ final class Chaos implements Disturbance {
 
   @Override
   public boolean endsRun() {
-    return spec.rounds() > 0 || !problems.isEmpty();
+    return spec.rounds() > 0 || spec.grows() || !problems.isEmpty();
   }
 
   @Override
   public void run(Stop stop, FaultLog faults) throws InterruptedException {
     try (Probe probe = new Probe(cluster.routerAddresses(), admin.topology(), faults::nowNanos)) {
       try {
-        disturb(probe, stop, faults);
+        if (spec.grows()) {
+          grow(probe, stop, faults);
+        } else {
+          disturb(probe, stop, faults);
+        }
       } finally {
         samples = probe.samples();
       }
@@ -83,6 +98,47 @@ final class Chaos implements Disturbance {
     }
   }
 
+  /// Adds nodes, and gives no command: the cluster must split its shards by itself.
+  private void grow(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
+    if (!available(probe, faults.nowNanos(), "at the start", faults)) {
+      return;
+    }
+    ClusterState before = admin.state();
+    int nodes = before.getNodesCount() + spec.addedNodes().size();
+    stop.await(AROUND_GROWTH);
+    faults.say("adding " + spec.addedNodes());
+    spec.addedNodes().forEach(cluster::start);
+    ClusterState state = before;
+    try (NodeViews views = new NodeViews(cluster)) {
+      while (Growth.missing(state, nodes).isPresent() && problems.isEmpty() && !stop.isNow()) {
+        killIfSplitting(views, probe, faults);
+        state = admin.state();
+      }
+    }
+    growth = Optional.of(Growth.summary(before, state));
+    Growth.missing(state, nodes)
+        .ifPresent(missing -> problems.add("the cluster did not finish growing: " + missing));
+    stop.await(AROUND_GROWTH);
+  }
+
+  private void killIfSplitting(NodeViews views, Probe probe, FaultLog faults)
+      throws InterruptedException {
+    long until = faults.nowNanos() + GROWTH_CHECK_NANOS;
+    Optional<ClusterState> splitting =
+        nemesis.splitKills().awaitSplit(views, () -> faults.nowNanos() >= until);
+    if (splitting.isPresent()) {
+      Fault.Split fault = plan.split();
+      long number = faults.begins(fault.describe());
+      faults.say(nemesis.splitKills().kill(views, splitting.get(), fault));
+      recovered(
+          new FaultPlan.Planned(NemesisKind.SPLIT, fault),
+          faults.healed(number),
+          admin.topology(),
+          probe,
+          faults);
+    }
+  }
+
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
     FaultPlan.Planned planned = plan.next();
 
@@ -99,7 +155,26 @@ final class Chaos implements Disturbance {
       cluster.dumpThreads();
       return false;
     }
-    io.halcyon.checker.report.Fault done = faults.healed(number);
+    boolean available =
+        recovered(
+            new FaultPlan.Planned(planned.kind(), fault),
+            faults.healed(number),
+            topology,
+            probe,
+            faults);
+    boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
+    return available && (impatient || ready("after: " + fault.describe()));
+  }
+
+  /// Waits until the cluster is available after a fault, and records what the fault cost.
+  private boolean recovered(
+      FaultPlan.Planned planned,
+      io.halcyon.checker.report.Fault done,
+      Topology topology,
+      Probe probe,
+      FaultLog faults)
+      throws InterruptedException {
+    Fault fault = planned.fault();
     boolean available = available(probe, done.toNanos(), "after: " + fault.describe(), faults);
     List<Sample> calls = probe.samples();
     long now = faults.nowNanos();
@@ -120,8 +195,7 @@ final class Chaos implements Disturbance {
               seconds(outage.longestReadGap())));
     }
     faults.say(StallTable.line(stalls));
-    boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
-    return available && (impatient || ready("after: " + fault.describe()));
+    return available;
   }
 
   private boolean ready(String when) {
@@ -152,6 +226,14 @@ final class Chaos implements Disturbance {
 
   private static double seconds(Duration time) {
     return time.toMillis() / 1e3;
+  }
+
+  SplitKills.Count splitKills() {
+    return nemesis.splitKills().count();
+  }
+
+  Optional<String> growth() {
+    return growth;
   }
 
   List<Outage> outages() {

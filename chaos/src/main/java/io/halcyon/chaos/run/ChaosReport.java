@@ -1,6 +1,7 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.chaos.nemesis.SplitKills;
 import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Sample;
 import io.halcyon.checker.report.HtmlReport;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 /// @param outages what each fault cost
 /// @param samples of the probe
 /// @param replicas whether they were equal at the end; if not, that is among the problems
+/// @param growth how the cluster grew, in words; empty unless nodes were added
 /// @param problems what is wrong that no checker finds, in words: not available again, a process
 ///   that ended by itself, an error in a log
 public record ChaosReport(
@@ -31,6 +33,8 @@ public record ChaosReport(
     List<Outage> outages,
     List<Sample> samples,
     ReplicaCheck replicas,
+    SplitKills.Count splitKills,
+    Optional<String> growth,
     List<String> problems) {
   public ChaosReport {
     outages = List.copyOf(outages);
@@ -41,6 +45,19 @@ public record ChaosReport(
   /// Returns the worst of all; a problem is as bad as a broken promise.
   public Decision decision() {
     return problems.isEmpty() ? verification.decision() : Decision.ANOMALIES;
+  }
+
+  /// Returns what there is to say about growth and splits, by name.
+  public Map<String, String> splitFacts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    growth.ifPresent(summary -> facts.put("growth", summary));
+    if (growth.isPresent() || splitKills.attempted() > 0) {
+      facts.put(
+          "split kills",
+          "%d during a split, %d just after one"
+              .formatted(splitKills.during(), splitKills.attempted() - splitKills.during()));
+    }
+    return facts;
   }
 
   /// What faults of one kind cost.

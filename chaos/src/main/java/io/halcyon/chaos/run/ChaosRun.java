@@ -36,7 +36,9 @@ public final class ChaosRun {
   public ChaosReport run(Judge judge) throws InterruptedException {
     try (cluster;
         AdminClient admin = new AdminClient(cluster)) {
-      cluster.servers().forEach(cluster::start);
+      cluster.servers().stream()
+          .filter(server -> !spec.addedNodes().contains(server))
+          .forEach(cluster::start);
       awaitStart();
       Chaos chaos = new Chaos(spec, cluster, admin);
       Verification verification;
@@ -54,7 +56,14 @@ public final class ChaosRun {
       problems.addAll(cluster.unexpectedExits());
       cluster.close();
       problems.addAll(ServerLogs.errors(cluster.logs(), spec.kinds()));
-      return new ChaosReport(verification, chaos.outages(), chaos.samples(), replicas, problems);
+      return new ChaosReport(
+          verification,
+          chaos.outages(),
+          chaos.samples(),
+          replicas,
+          chaos.splitKills(),
+          chaos.growth(),
+          problems);
     }
   }
 

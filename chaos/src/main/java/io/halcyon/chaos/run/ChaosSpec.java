@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.workload.WorkloadKind;
@@ -17,6 +18,8 @@ import java.util.List;
 /// @param recoveryPatience how long after a fault is healed the cluster may take until it can be
 ///   written and read everywhere again: more is a failure
 /// @param calm between recovery and the next fault
+/// @param addedNodes started only once the workloads run; if there are any, the only faults are
+///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,
@@ -25,8 +28,10 @@ public record ChaosSpec(
     Duration timeout,
     Duration startPatience,
     Duration recoveryPatience,
-    Duration calm) {
+    Duration calm,
+    List<ServerId> addedNodes) {
   public ChaosSpec {
+    addedNodes = List.copyOf(addedNodes);
     workloads = List.copyOf(workloads);
     kinds = List.copyOf(kinds);
   }
@@ -48,6 +53,16 @@ public record ChaosSpec(
         Duration.ofSeconds(8),
         Duration.ofSeconds(300),
         recoveryPatience,
-        calm);
+        calm,
+        List.of());
+  }
+
+  public ChaosSpec withAddedNodes(List<ServerId> nodes) {
+    return new ChaosSpec(
+        traffic, workloads, kinds, rounds, timeout, startPatience, recoveryPatience, calm, nodes);
+  }
+
+  boolean grows() {
+    return !addedNodes.isEmpty();
   }
 }

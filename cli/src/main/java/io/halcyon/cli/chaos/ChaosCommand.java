@@ -46,6 +46,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -79,6 +80,7 @@ import picocli.CommandLine.Spec;
       "  halcyon chaos --nemesis partition --workload bank,register --nodes 5",
       "  halcyon chaos --nemesis isolate-leader,loss --time 90s",
       "  halcyon chaos --nemesis power --disks btrfs",
+      "  halcyon chaos --shards 1 --grow-to 6 --rate 5",
       "  halcyon chaos --backend local --nemesis kill,pause --report /tmp/chaos"
     })
 public final class ChaosCommand implements Callable<Integer> {
@@ -236,6 +238,8 @@ public final class ChaosCommand implements Callable<Integer> {
       description = "Data shards (${DEFAULT-VALUE}).")
   private int shards;
 
+  @Mixin private final GrowthOption growth = new GrowthOption();
+
   @Option(
       names = "--clients",
       paramLabel = "N",
@@ -267,7 +271,8 @@ public final class ChaosCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Backend chosen = backend();
-    List<NemesisKind> kinds = kinds(chosen);
+    List<NemesisKind> kinds = growth.isGiven() ? List.of(NemesisKind.SPLIT) : kinds(chosen);
+    List<ServerId> added = growth.addedNodes(nodes);
     List<WorkloadKind> works = works();
     long number = seed == null ? Randomness.identity() >>> 16 : seed;
     RunSpec traffic = traffic(number);
@@ -287,11 +292,12 @@ public final class ChaosCommand implements Callable<Integer> {
     LocalCluster cluster = cluster(chosen, directory, kinds);
     ChaosReport result =
         new ChaosRun(
-                ChaosSpec.of(traffic, works, kinds, 0, patience, calm),
+                ChaosSpec.of(traffic, works, kinds, 0, patience, calm).withAddedNodes(added),
                 cluster,
                 new LiveView(terminal, traffic.length()))
             .run(new Judge(Runtime.getRuntime().maxMemory() / 2));
-    Path page = RunFiles.write(result.verification(), facts(chosen), result::addTo, directory);
+    Path page =
+        RunFiles.write(result.verification(), facts(chosen, result), result::addTo, directory);
     Files.writeString(directory.resolve("stalls.csv"), result.stalls().csv());
     print(result, page, again(number, chosen), kinds);
     return Summary.exitCode(result.decision());
@@ -302,6 +308,7 @@ public final class ChaosCommand implements Callable<Integer> {
     facts.put("ambiguous", String.format(Locale.ROOT, "%.2f %%", result.ambiguousPercent()));
     facts.put("affected", result.stalls().summary(ShardStalls::affected));
     facts.put("unaffected", result.stalls().summary(ShardStalls::unaffected));
+    facts.putAll(result.splitFacts());
     facts.put("replicas", result.replicas().summary());
     String found = result.replicas().equal() ? result.verification().decision().word() : "invalid";
     facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
@@ -334,7 +341,7 @@ public final class ChaosCommand implements Callable<Integer> {
     terminal.out().println();
   }
 
-  private Map<String, String> facts(Backend chosen) {
+  private Map<String, String> facts(Backend chosen, ChaosReport result) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put(
         "cluster",
@@ -344,6 +351,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (!settings.isEmpty()) {
       facts.put("settings", String.join(" ", settings));
     }
+    facts.putAll(result.splitFacts());
     return facts;
   }
 
@@ -365,11 +373,11 @@ public final class ChaosCommand implements Callable<Integer> {
     try {
       List<String> nodeFlags =
           new ArrayList<>(logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries));
-      nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, settings));
+      nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, growth.withDefaults(settings)));
       return new LocalCluster(
           new LocalSpec(
               chosen,
-              nodes,
+              nodes + growth.addedNodes(nodes).size(),
               routers,
               shards,
               directory,
@@ -379,7 +387,8 @@ public final class ChaosCommand implements Callable<Integer> {
               LocalSpec.flags(ServerId.Kind.ROUTER, settings),
               disks(kinds),
               defects()),
-          commands);
+          commands,
+          nodes);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }
@@ -510,7 +519,7 @@ public final class ChaosCommand implements Callable<Integer> {
           time.chars().allMatch(Character::isDigit) && !time.isEmpty()
               ? Duration.ofSeconds(Long.parseLong(time))
               : DurationText.parse(time);
-      return new RunSpec(number, length, clients, rate, OPERATIONS_MAX, PATIENCE);
+      return new RunSpec(number, growth.timeLimit(length), clients, rate, OPERATIONS_MAX, PATIENCE);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

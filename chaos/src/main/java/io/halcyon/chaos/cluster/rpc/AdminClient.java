@@ -10,6 +10,7 @@ import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.DrainNodeRequest;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -46,6 +47,10 @@ public final class AdminClient implements AutoCloseable {
     cluster.servers().forEach(server -> byAddress.put(cluster.address(server), server));
     routers = cluster.routerAddresses();
     loops = EventLoops.start(1, Endpoints.plain(routers).tls());
+  }
+
+  public ClusterState state() {
+    return cluster().getState();
   }
 
   public Topology topology() {
