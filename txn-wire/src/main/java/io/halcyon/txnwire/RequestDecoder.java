@@ -1,12 +1,14 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.sequence.Progression;
 import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
 import io.halcyon.proto.internal.v1.TxnCommitOnePhase;
 import io.halcyon.proto.internal.v1.TxnLock;
+import io.halcyon.proto.internal.v1.TxnNextValues;
 import io.halcyon.proto.internal.v1.TxnPrepare;
 import io.halcyon.proto.internal.v1.TxnPush;
 import io.halcyon.proto.internal.v1.TxnRead;
@@ -29,6 +31,7 @@ final class RequestDecoder {
       case PREPARE -> prepare(call.getPrepare());
       case COMMIT_ONE_PHASE -> commitOnePhase(call.getCommitOnePhase());
       case COMMIT -> commit(call.getCommit());
+      case NEXT_VALUES -> nextValues(call.getNextValues());
       case ABORT ->
           new Request.Abort(
               PartDecoder.ref(call.getAbort().hasTxn(), call.getAbort().getTxn()),
@@ -128,6 +131,17 @@ final class RequestDecoder {
         commit.hasNotAfter() ? PartDecoder.timestamp(commit.getNotAfter()) : at,
         PartDecoder.answer(commit.hasAnswer(), commit.getAnswer()),
         Lists.map(commit.getWritesList(), PartDecoder::write));
+  }
+
+  private static Request.NextValues nextValues(TxnNextValues next) {
+    if (next.getIncrement() == 0 || next.getMin() > next.getMax()) {
+      throw Bounds.unknown("kind of sequence");
+    }
+    return new Request.NextValues(
+        PartDecoder.ref(next.hasTxn(), next.getTxn()),
+        new Progression(
+            next.getFirst(), next.getIncrement(), next.getMin(), next.getMax(), next.getCycle()),
+        Bounds.natural(next.getCount(), "count"));
   }
 
   private static Request.Push push(TxnPush push) {

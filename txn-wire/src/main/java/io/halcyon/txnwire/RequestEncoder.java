@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.sequence.Progression;
 import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnAbort;
@@ -10,6 +11,7 @@ import io.halcyon.proto.internal.v1.TxnCommitOnePhase;
 import io.halcyon.proto.internal.v1.TxnForget;
 import io.halcyon.proto.internal.v1.TxnHeartbeat;
 import io.halcyon.proto.internal.v1.TxnLock;
+import io.halcyon.proto.internal.v1.TxnNextValues;
 import io.halcyon.proto.internal.v1.TxnPrepare;
 import io.halcyon.proto.internal.v1.TxnPush;
 import io.halcyon.proto.internal.v1.TxnRead;
@@ -39,6 +41,7 @@ final class RequestEncoder {
       case Request.Prepare prepare -> call.setPrepare(prepare(prepare));
       case Request.CommitOnePhase commit -> call.setCommitOnePhase(commitOnePhase(commit));
       case Request.Commit commit -> call.setCommit(commit(commit));
+      case Request.NextValues next -> call.setNextValues(nextValues(next));
       case Request.Abort abort -> call.setAbort(abort(abort));
       case Request.Push push -> call.setPush(push(push));
       case Request.Heartbeat heartbeat -> call.setHeartbeat(heartbeat(heartbeat));
@@ -147,6 +150,19 @@ final class RequestEncoder {
       encoded.setNotAfter(commit.notAfter());
     }
     return encoded.build();
+  }
+
+  private static TxnNextValues nextValues(Request.NextValues next) {
+    Progression progression = next.progression();
+    return TxnNextValues.newBuilder()
+        .setTxn(PartEncoder.ref(next.txn()))
+        .setFirst(progression.first())
+        .setIncrement(progression.increment())
+        .setMin(progression.min())
+        .setMax(progression.max())
+        .setCycle(progression.cycle())
+        .setCount(next.count())
+        .build();
   }
 
   private static TxnAbort abort(Request.Abort abort) {

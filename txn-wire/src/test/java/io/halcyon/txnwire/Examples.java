@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.sequence.Progression;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
@@ -67,6 +68,7 @@ final class Examples {
           new Request.Forget(TXN),
           new Request.Release(TXN),
           new Request.Status(TXN),
+          new Request.NextValues(TXN, new Progression(1, -1, -2, 3, true), 5),
           new Request.Lock(TXN, List.of(A), LockMode.KEY_SHARED, Request.WaitPolicy.WAIT, AT, 3),
           new Request.Unlock(TXN, List.of(A, B), LockMode.NO_KEY_EXCLUSIVE, 4),
           new Request.Prepare(TXN, List.of(new Write(A, VALUE, AT, Write.Kind.PUT, true, 77)), AT),

@@ -2,6 +2,7 @@ package io.halcyon.txnwire;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.sequence.Progression;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.IndexJoin;
@@ -75,6 +76,16 @@ final class RandomRecords {
           new Request.Commit(ref(), timestamp(), timestamp(), value(), list(this::write));
       case Request.Abort _ -> new Request.Abort(ref(), any(TxnOutcome.Cause.values()));
       case Request.Heartbeat _ -> new Request.Heartbeat(ref(), list(this::ref));
+      case Request.NextValues _ ->
+          new Request.NextValues(
+              ref(),
+              new Progression(
+                  random.nextLong(),
+                  random.nextLong() | 1,
+                  -timestamp(),
+                  timestamp(),
+                  random.nextBoolean()),
+              timestamp());
       case Request.Touch _ -> new Request.Touch(ref());
       case Request.Resolve _ ->
           new Request.Resolve(ref(), list(this::key), outcome(), random.nextBoolean());

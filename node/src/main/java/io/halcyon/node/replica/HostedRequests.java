@@ -56,6 +56,7 @@ final class HostedRequests {
       }
       case Request.Abort abort -> ownership.check(abort.txn().anchor().bytes());
       case Request.Heartbeat heartbeat -> ownership.check(heartbeat.txn().anchor().bytes());
+      case Request.NextValues next -> ownership.check(next.txn().anchor().bytes());
       case Request.Forget forget -> ownership.check(forget.txn().anchor().bytes());
       case Request.Status status -> ownership.check(status.txn().anchor().bytes());
       case Request.Release _, Request.Unlock _, Request.Touch _ -> null;

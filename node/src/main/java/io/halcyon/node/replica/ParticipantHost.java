@@ -461,6 +461,7 @@ final class ParticipantHost {
         && inFlight.isEmpty()
         && housekeeping.isEmpty()
         && intents.isEmpty()
+        && !participant.hasSequenceValues()
         && participant.lockHolders().isEmpty();
   }
 

@@ -7,10 +7,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Patches are those of SQL's rows. Stateless.
 final class RowPatcher implements Patcher {
+  static {
+    Thread.ofPlatform().name("load-sql-functions").daemon().start(RowPatch::loadFunctions);
+  }
+
   @Override
   public @Nullable Value patched(Value row, Value patch) {
     byte[] patched = RowPatch.apply(row.bytes(), patch.bytes());
     return patched == null ? null : new Value(patched, row.expiresAtMillis());
+  }
+
+  @Override
+  public @Nullable Value answer(Value row, Value patch) {
+    byte[] answer = RowPatch.answer(row.bytes(), patch.bytes());
+    return answer == null ? null : new Value(answer, 0);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,9 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the runs of a driver's batch together, as far as its messages have come
-/// (docs/internals/sql-execution.md#batched-inserts). These are only looked at here: each is then
-/// read and answered as any other, but an Execute finds its outcome waiting. Whatever fails in
-/// between undoes the transaction, and so all of them.
+/// (docs/internals/sql-execution.md#batches). These are only looked at here: each is then read and
+/// answered as any other, but an Execute finds its outcome waiting. For updates and deletes only
+/// the rows are fetched together. Whatever fails in between undoes the transaction, and so all of
+/// them.
 ///
 /// Owned by the connection's thread.
 final class BatchRuns {
@@ -26,7 +28,7 @@ final class BatchRuns {
   /// What has been run last, since the last Sync.
   private @Nullable Prepared last;
 
-  /// So many of the next runs were tried together in vain.
+  /// So many of the next runs are made one by one.
   private int singly;
 
   BatchRuns(SqlSession session, MessageReader reader) {
@@ -35,7 +37,8 @@ final class BatchRuns {
   }
 
   /// Returns the outcome of a run, if it is one of a series; else null, and it is still to be made.
-  @Nullable Rows run(NamedStatement named, Prepared prepared, @Nullable Object[] parameters) {
+  @Nullable Rows run(NamedStatement named, Prepared prepared, @Nullable Object[] parameters)
+      throws IOException {
     boolean again = prepared.equals(last);
     last = prepared;
     if (singly > 0) {
@@ -54,7 +57,7 @@ final class BatchRuns {
 
   /// Adds the parameters of each Bind of the statement that is here with its Execute, up to
   /// anything else than these and a Describe between them.
-  private void addFollowing(NamedStatement named, List<@Nullable Object[]> all) {
+  private void addFollowing(NamedStatement named, List<@Nullable Object[]> all) throws IOException {
     Supplier<@Nullable Message> ahead = reader.ahead();
     try {
       for (Message bind = ahead.get();

@@ -381,7 +381,8 @@ final class ExtendedQuery {
     return new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
   }
 
-  private void run(Portal portal, Prepared prepared, long most, boolean described) {
+  private void run(Portal portal, Prepared prepared, long most, boolean described)
+      throws IOException {
     session.requireSound();
     if (portal.over) {
       if (!prepared.returnsRows()) {

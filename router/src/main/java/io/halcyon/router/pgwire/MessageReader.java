@@ -20,6 +20,9 @@ final class MessageReader {
   private static final int STARTUP_BYTES_MAX = 10_000;
   private static final int BUFFER_BYTES = 16 * 1024;
 
+  /// A batch that has arrived is looked at in parts of this size.
+  private static final int AHEAD_BYTES_MAX = 64 * 1024;
+
   private final Buffer buffered;
   private final DataInputStream in;
   private final ClientPace pace;
@@ -44,6 +47,19 @@ final class MessageReader {
               (char) buf[pos + ahead],
               Arrays.copyOfRange(buf, body, body + length - LENGTH_BYTES),
               encoding);
+    }
+
+    /// Takes in what the socket has, as far as there is room. Never waits.
+    void topUp() throws IOException {
+      int unread = count - pos;
+      int wanted = Math.min(in.available(), AHEAD_BYTES_MAX - unread);
+      if (wanted > 0) {
+        buf = Arrays.copyOfRange(buf, pos, pos + Math.max(BUFFER_BYTES, unread + wanted));
+        pos = 0;
+        markpos = -1;
+        count = unread;
+        count += Math.max(0, in.read(buf, unread, wanted));
+      }
     }
 
     byte[] drain() {
@@ -128,7 +144,8 @@ final class MessageReader {
 
   /// Returns what gives the messages that are here already, one after the other and then null. They
   /// are still to be read, and nothing may be meanwhile.
-  Supplier<@Nullable Message> ahead() {
+  Supplier<@Nullable Message> ahead() throws IOException {
+    buffered.topUp();
     int[] passed = {0};
     return () -> {
       Message message = buffered.peek(passed[0], encoding);

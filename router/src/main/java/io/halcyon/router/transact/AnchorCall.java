@@ -47,31 +47,34 @@ final class AnchorCall implements ShardCalls.Reply {
 
   @Override
   public void failed(Failure failure) {
-    boolean again =
-        switch (failure) {
-          case Failure.NotLeader _,
-              Failure.NotOwner _,
-              Failure.Unavailable _,
-              Failure.Blocked _,
-              Failure.Overloaded _,
-              Failure.DeadlineExceeded _,
-              Failure.Ambiguous _,
-              Failure.ClockSkew _,
-              Failure.Corrupted _ ->
-              transactions.nanos() - deadlineNanos < 0;
-          case Failure.RetryWindowPassed _,
-              Failure.Invalid _,
-              Failure.Denied _,
-              Failure.Unsupported _,
-              Failure.WrongValue _,
-              Failure.OutOfRange _,
-              Failure.Internal _,
-              Failure.OfTransaction _ ->
-              false;
-        };
     long rest = TimeUnit.MILLISECONDS.toNanos(CoordinatorConfig.DEFAULT.restMillis());
+    boolean again = isTransient(failure) && transactions.nanos() - deadlineNanos < 0;
     if (!again || !LoopTimer.after(transactions.timers(), rest, this::send)) {
       reply.failed(failure);
     }
+  }
+
+  static boolean isTransient(Failure failure) {
+    return switch (failure) {
+      case Failure.NotLeader _,
+          Failure.NotOwner _,
+          Failure.Unavailable _,
+          Failure.Blocked _,
+          Failure.Overloaded _,
+          Failure.DeadlineExceeded _,
+          Failure.Ambiguous _,
+          Failure.ClockSkew _,
+          Failure.Corrupted _ ->
+          true;
+      case Failure.RetryWindowPassed _,
+          Failure.Invalid _,
+          Failure.Denied _,
+          Failure.Unsupported _,
+          Failure.WrongValue _,
+          Failure.OutOfRange _,
+          Failure.Internal _,
+          Failure.OfTransaction _ ->
+          false;
+    };
   }
 }

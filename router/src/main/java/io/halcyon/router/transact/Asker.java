@@ -138,9 +138,11 @@ final class Asker {
     return switch (statement) {
       case Statement.Get _, Statement.Scan _, Statement.Ranges _, Statement.Advance _ -> Phase.READ;
       case Statement.Lock _ -> Phase.LOCK;
+      case Statement.Prefetch _ -> Phase.READ;
       case Statement.Commit _ -> Phase.WRITE;
       case Statement.Put _,
           Statement.Presume _,
+          Statement.EndPrefetch _,
           Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.SwapSnapshot _,

@@ -40,6 +40,8 @@ final class CommitWatch {
           Statement.Lock _,
           Statement.Put _,
           Statement.Presume _,
+          Statement.Prefetch _,
+          Statement.EndPrefetch _,
           Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.SwapSnapshot _,

@@ -130,6 +130,11 @@ final class RingRouting implements Routing {
   }
 
   @Override
+  public boolean keepsRows() {
+    return Levels.of(ofStep.state()) >= Levels.SPLITS;
+  }
+
+  @Override
   public long ringEpoch() {
     return ofStep.epoch();
   }
@@ -147,6 +152,7 @@ final class RingRouting implements Routing {
       case Request.Lock _,
           Request.Prepare _,
           Request.Apply _,
+          Request.NextValues _,
           Request.Push _,
           Request.Commit _,
           Request.Abort _,

@@ -20,6 +20,7 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.table.RowPatch;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +68,7 @@ final class StoredTransaction implements StorageTransaction {
   private boolean large;
   private long readTimestamp;
   private boolean validating;
+  private Value commitAnswer = Value.EMPTY;
   private final List<Check> reliedOn = new ArrayList<>();
   private volatile @Nullable RunningScan atShards;
   private @Nullable TrafficMeter meter;
@@ -143,7 +146,8 @@ final class StoredTransaction implements StorageTransaction {
       return null;
     }
     Answer.Rows rows = expect(answer, Answer.Rows.class);
-    readTimestamp = rows.readAt();
+    // Under READ COMMITTED, a statement on held rows takes no snapshot.
+    readTimestamp = rows.readAt() == 0 ? readTimestamp : rows.readAt();
     return SqlReads.values(rows);
   }
 
@@ -284,22 +288,37 @@ final class StoredTransaction implements StorageTransaction {
     }
   }
 
+  @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    Map<Key, LockMode> modes = new LinkedHashMap<>();
+    locks.forEach(lock -> modes.putIfAbsent(new Key(lock.key()), mode(lock.strength())));
+    List<Key> keys = reads.stream().map(Key::new).distinct().toList();
+    expect(asker.ask(new Statement.Prefetch(keys, modes)), Answer.Done.class);
+  }
+
+  @Override
+  public void endPrefetch() {
+    expect(asker.ask(new Statement.EndPrefetch()), Answer.Done.class);
+  }
+
+  private static LockMode mode(LockStrength strength) {
+    return switch (strength) {
+      case KEY_SHARE -> LockMode.KEY_SHARED;
+      case SHARE -> LockMode.SHARED;
+      case NO_KEY_UPDATE -> LockMode.NO_KEY_EXCLUSIVE;
+      case UPDATE -> LockMode.EXCLUSIVE;
+    };
+  }
+
   private static Statement.Lock statement(
       List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
-    LockMode mode =
-        switch (strength) {
-          case KEY_SHARE -> LockMode.KEY_SHARED;
-          case SHARE -> LockMode.SHARED;
-          case NO_KEY_UPDATE -> LockMode.NO_KEY_EXCLUSIVE;
-          case UPDATE -> LockMode.EXCLUSIVE;
-        };
     WaitPolicy policy =
         switch (wait) {
           case WAIT -> WaitPolicy.WAIT;
           case NOWAIT -> WaitPolicy.NOWAIT;
           case SKIP -> WaitPolicy.SKIP_LOCKED;
         };
-    return new Statement.Lock(Lists.map(keys, Key::new), mode, policy, existingOnly);
+    return new Statement.Lock(Lists.map(keys, Key::new), mode(strength), policy, existingOnly);
   }
 
   /// Returns null if the values are too many bytes for one statement.
@@ -313,7 +332,7 @@ final class StoredTransaction implements StorageTransaction {
       return null;
     }
     Answer.Locked locked = expect(answer, Answer.Locked.class);
-    readTimestamp = locked.readAt();
+    readTimestamp = locked.readAt() == 0 ? readTimestamp : locked.readAt();
     Share share = shares.get();
     if (share != null) {
       share.awaited();
@@ -325,7 +344,8 @@ final class StoredTransaction implements StorageTransaction {
       Row row = found.get(key);
       if (row == null) {
         skipped.add(key);
-      } else if (!row.version().exists() || row.version().timestamp() > locked.readAt()) {
+      } else if (!row.version().exists()
+          || (locked.readAt() != 0 && row.version().timestamp() > locked.readAt())) {
         changed.add(key);
       }
       values.add(row == null ? null : value(row));
@@ -349,12 +369,18 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public boolean patch(byte[] key, byte @Nullable [] patch) {
-    if (bulk.level() < Levels.UNREAD_KEYS) {
+    boolean computed = patch != null && RowPatch.isComputed(patch);
+    if (bulk.level() < (computed ? Levels.SPLITS : Levels.UNREAD_KEYS)) {
       return false;
     }
     Value value = patch == null ? null : new Value(patch, 0);
     write(key, value, new Statement.Patch(new Key(key), value));
     return true;
+  }
+
+  @Override
+  public byte[] patchAnswer() {
+    return commitAnswer.bytes();
   }
 
   @Override
@@ -482,8 +508,9 @@ final class StoredTransaction implements StorageTransaction {
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
     Answer answer = asker.ask(new Statement.Commit(Value.EMPTY, false, notAfter, reliedOn));
-    long at = expect(answer, Answer.Committed.class).at();
-    return writes ? at : 0;
+    Answer.Committed committed = expect(answer, Answer.Committed.class);
+    commitAnswer = committed.answer();
+    return writes ? committed.at() : 0;
   }
 
   @Override

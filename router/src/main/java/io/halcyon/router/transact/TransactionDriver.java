@@ -415,6 +415,7 @@ final class TransactionDriver {
           busy();
       case Request.CommitOnePhase _,
           Request.Apply _,
+          Request.NextValues _,
           Request.Commit _,
           Request.Abort _,
           Request.Heartbeat _,

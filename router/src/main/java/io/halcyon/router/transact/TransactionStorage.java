@@ -1,6 +1,8 @@
 package io.halcyon.router.transact;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
@@ -16,6 +18,7 @@ import io.halcyon.sql.storage.TableUses;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.record.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +125,13 @@ public final class TransactionStorage implements Storage {
         0,
         transactions.config().ofSession(lockTimeout.toMillis()),
         TransactionStorage::noShare);
+  }
+
+  @Override
+  public @Nullable SequenceState advanceSequence(byte[] key, Progression progression, long count) {
+    return bulk.level() < Levels.SPLITS
+        ? null
+        : new SequenceCall(transactions, new Key(key), progression, count).run();
   }
 
   @Override

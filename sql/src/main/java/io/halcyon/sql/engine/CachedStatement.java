@@ -95,7 +95,7 @@ final class CachedStatement implements Prepared {
 
   @Override
   public boolean runsInSeries() {
-    return InsertSeries.insertOf(latest) != null;
+    return InsertSeries.insertOf(latest) != null || UpdateSeries.changeOf(latest) != null;
   }
 
   @Override

@@ -57,7 +57,11 @@ final class ChangingStatement implements Executor.ChangedRows {
     SpooledRows returned = new SpooledRows(change.returning().columns(), executor);
     ChangeRunner runner = new ChangeRunner(transaction, executor, context, returned::add);
     String tag = transaction.confirmation().after(() -> toItsEnd(() -> runner.run(change)));
-    return new Outcome(tag, change.returning().columns(), returned.read());
+    return new Outcome(
+        tag,
+        change.returning().columns(),
+        returned.read(),
+        transaction.changes().presumed()::returned);
   }
 
   /// Runs a query whose `WITH` changes rows.

@@ -40,10 +40,10 @@ public interface EngineSession extends AutoCloseable {
   Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context);
 
   /// Runs a statement several times more in the transaction in which it has just been run, and asks
-  /// the shards once for all (docs/internals/sql-execution.md#batched-inserts).
+  /// the shards once for all (docs/internals/sql-execution.md#batches).
   ///
   /// @param parameters of each run
-  /// @return the outcome of each; empty if nothing was done, and they are to be run one by one:
+  /// @return the outcome of each; empty if nothing was written, and they are to be run one by one:
   ///   then the one that fails tells why
   List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context);

@@ -151,6 +151,7 @@ public final class EngineTransaction {
     storage.rollbackTo(name);
     edit.rollbackTo(name);
     changes().deferrals().rollbackTo(name);
+    changes().prefetches().rolledBack();
     catalogChanged();
   }
 

@@ -125,6 +125,21 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public byte[] patchAnswer() {
+    return inner.patchAnswer();
+  }
+
+  @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    inner.prefetch(reads, locks);
+  }
+
+  @Override
+  public void endPrefetch() {
+    inner.endPrefetch();
+  }
+
+  @Override
   public boolean hasLockModes() {
     return inner.hasLockModes();
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs of an `INSERT` of one row, as drivers send a batch, made as one `INSERT` of all their rows:
 /// one request to each shard finds their keys free, not one for each row
-/// (docs/internals/sql-execution.md#batched-inserts).
+/// (docs/internals/sql-execution.md#batches).
 ///
 /// That is only done where the client cannot tell. If a row is refused, all is undone, and the runs
 /// are left to be made one by one.

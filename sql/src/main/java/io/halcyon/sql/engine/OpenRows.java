@@ -132,6 +132,11 @@ final class OpenRows implements Rows {
   }
 
   @Override
+  public @Nullable Batch afterCommit() {
+    return rows.afterCommit();
+  }
+
+  @Override
   public String tag(long returned) {
     return rows.tag(returned);
   }

@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has come to that is done: its tag, and perhaps rows.
@@ -11,8 +12,14 @@ public final class Outcome implements Rows {
   private final String tag;
   private final List<OutputColumn> columns;
   private final BatchSource batches;
+  private final Supplier<@Nullable Batch> afterCommit;
 
-  Outcome(String tag, List<OutputColumn> columns, BatchSource batches) {
+  Outcome(
+      String tag,
+      List<OutputColumn> columns,
+      BatchSource batches,
+      Supplier<@Nullable Batch> afterCommit) {
+    this.afterCommit = afterCommit;
     this.tag = tag;
     this.columns = columns;
     this.batches = batches;
@@ -24,7 +31,7 @@ public final class Outcome implements Rows {
   }
 
   static Outcome of(String tag, List<OutputColumn> columns, List<Batch> batches) {
-    return new Outcome(tag, columns, BatchSource.ofAll(() -> batches));
+    return new Outcome(tag, columns, BatchSource.ofAll(() -> batches), () -> null);
   }
 
   @Override
@@ -35,6 +42,11 @@ public final class Outcome implements Rows {
   @Override
   public @Nullable Batch next() {
     return batches.next();
+  }
+
+  @Override
+  public @Nullable Batch afterCommit() {
+    return afterCommit.get();
   }
 
   @Override

@@ -26,6 +26,12 @@ public interface Rows extends AutoCloseable {
     return false;
   }
 
+  /// Returns the rows that an autocommit statement learns only from its commit; null if there are
+  /// none. They follow all others.
+  default @Nullable Batch afterCommit() {
+    return null;
+  }
+
   /// Returns the command tag, such as `INSERT 0 1`; complete when the last batch was taken.
   ///
   /// @param returned how many rows were handed to the client, for `SELECT`

@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -21,11 +23,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Values of sequences. They are taken in transactions of their own, so that nobody waits for
-/// another's transaction to end, and a value that was given is never given again, whatever becomes
-/// of the transaction that asked. One such transaction is under way for each sequence, and takes
-/// the values of all who were waiting when it began, or as many as the sequence's cache says. So
-/// without a cache values have no gaps, and grow with real time over all processes. Thread-safe.
+/// Values of sequences. They are taken outside the caller's transaction, so that nobody waits for
+/// another's transaction to end, and a value is never returned twice. One request is under way for
+/// each sequence. It takes the values of all who were waiting when it began, or as many as the
+/// sequence's cache says. So without a cache values grow with real time over all processes.
+/// Thread-safe.
 final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
@@ -163,7 +165,11 @@ final class Sequences {
     }
     Block taken = null;
     try {
-      taken = take(sequence, wanted, NO_MARK);
+      SequenceState before = advanceAtLeader(sequence, wanted);
+      taken =
+          before == null
+              ? take(sequence, wanted, NO_MARK)
+              : block(sequence, before, wanted, NO_MARK);
     } finally {
       counter.share(taken, due, settings);
     }
@@ -190,18 +196,14 @@ final class Sequences {
         });
   }
 
-  /// Takes so many values, or those up to the sequence's end.
+  /// Takes so many values, or those up to the sequence's end, in a transaction of its own.
   private Block take(SequenceDescriptor sequence, long wanted, byte[] mark) {
     try {
       return repeated(transaction -> {
-        SequencePosition now = position(sequence, locked(sequence, transaction));
-        long first = now.called() ? after(sequence, now.last()) : now.last();
-        long distance = sequence.increment() > 0 ? sequence.max() - first : first - sequence.min();
-        long more = Long.divideUnsigned(distance, Math.abs(sequence.increment()));
-        long count = Long.compareUnsigned(more, wanted - 1) < 0 ? more + 1 : wanted;
-        byte[] stored = value(first + (count - 1) * sequence.increment(), true, mark);
-        transaction.put(key(sequence.positionKey()), stored);
-        return new Block(sequence, stored, first, count);
+        SequenceState before = progression(sequence).state(locked(sequence, transaction));
+        Block block = block(sequence, before, wanted, mark);
+        transaction.put(key(sequence.positionKey()), block.stored);
+        return block;
       });
     } catch (HalcyonException e) {
       // Values that may have been taken are a gap; the caller's own outcome is not in doubt.
@@ -220,30 +222,28 @@ final class Sequences {
 
   /// Returns where a sequence stands: behind all values that routers have taken.
   SequencePosition position(SequenceDescriptor sequence) {
-    return storage.look(transaction ->
-        position(sequence, transaction.get(List.of(key(sequence.positionKey()))).getFirst()));
-  }
-
-  private static SequencePosition position(SequenceDescriptor sequence, byte @Nullable [] stored) {
-    if (stored == null) {
-      return new SequencePosition(sequence.first(), false);
+    SequenceState state = advanceAtLeader(sequence, 0);
+    if (state == null) {
+      List<byte[]> key = List.of(key(sequence.positionKey()));
+      state = storage.look(snapshot -> progression(sequence).state(snapshot.get(key).getFirst()));
     }
-    ByteBuffer buffer = ByteBuffer.wrap(stored);
-    return new SequencePosition(buffer.getLong(), buffer.get() != 0);
+    return new SequencePosition(state.last(), state.called());
   }
 
-  private static boolean hasNext(SequenceDescriptor sequence, long value) {
-    return sequence.increment() > 0
-        ? value <= sequence.max() - sequence.increment()
-        : value >= sequence.min() - sequence.increment();
+  private @Nullable SequenceState advanceAtLeader(SequenceDescriptor sequence, long count) {
+    return storage.advanceSequence(key(sequence.positionKey()), progression(sequence), count);
   }
 
-  private static long after(SequenceDescriptor sequence, long value) {
-    if (hasNext(sequence, value)) {
-      return value + sequence.increment();
-    }
-    boolean up = sequence.increment() > 0;
-    if (!sequence.cycle()) {
+  private static Progression progression(SequenceDescriptor sequence) {
+    return new Progression(
+        sequence.first(), sequence.increment(), sequence.min(), sequence.max(), sequence.cycle());
+  }
+
+  private static Block block(
+      SequenceDescriptor sequence, SequenceState before, long wanted, byte[] mark) {
+    Progression.Run run = progression(sequence).take(before, wanted);
+    if (run.count() == 0) {
+      boolean up = sequence.increment() > 0;
       throw new SqlError(
           SqlState.SEQUENCE_LIMIT_EXCEEDED,
           "nextval: reached %s value of sequence \"%s\" (%d)"
@@ -252,7 +252,7 @@ final class Sequences {
                   sequence.name(),
                   up ? sequence.max() : sequence.min()));
     }
-    return up ? sequence.min() : sequence.max();
+    return new Block(sequence, value(run.after().last(), true, mark), run.first(), run.count());
   }
 
   /// Sets the last value.
@@ -298,9 +298,8 @@ final class Sequences {
   /// @param mark by which its writer knows it again, though another may set the same value; nobody
   ///   else reads it
   private static byte[] value(long last, boolean called, byte[] mark) {
-    return ByteBuffer.allocate(Long.BYTES + 1 + mark.length)
-        .putLong(last)
-        .put((byte) (called ? 1 : 0))
+    return ByteBuffer.allocate(SequenceState.BYTES + mark.length)
+        .put(new SequenceState(last, called).toBytes())
         .put(mark)
         .array();
   }

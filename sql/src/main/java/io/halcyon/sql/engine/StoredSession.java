@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Job;
@@ -148,6 +149,16 @@ final class StoredSession implements EngineSession {
   public List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext above) {
     CachedStatement cached = (CachedStatement) prepared;
+    BoundChange change = UpdateSeries.changeOf(cached.latest());
+    if (change != null) {
+      return guarded(() -> {
+        try (MemoryBudget budget = memory()) {
+          UpdateSeries.prefetch(
+              change, parameters, transaction(), served(above, transaction()), budget);
+        }
+        return List.of();
+      });
+    }
     return new InsertSeries(this, cached.latest(), parameters)
         .run(mode.isolation(), all -> execute(cached, all, parameters.size(), above));
   }

@@ -91,6 +91,13 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    if (!temporary(reads) && !temporary(Lists.map(locks, KeyLock::key))) {
+      inner.prefetch(reads, locks);
+    }
+  }
+
+  @Override
   public boolean presumeVacant(List<byte[]> keys) {
     return !temporary(keys) && inner.presumeVacant(keys);
   }

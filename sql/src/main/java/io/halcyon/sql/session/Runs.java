@@ -132,6 +132,10 @@ final class Runs {
       }
       if (last) {
         session.endImplicit();
+        Batch committed = rows.afterCommit();
+        if (committed != null) {
+          returned.add(committed);
+        }
       }
       session.tellNotices(client);
       returned.send();

@@ -1,5 +1,7 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.engine.TransactionMode;
 import java.time.Duration;
 import java.util.List;
@@ -80,6 +82,15 @@ public interface Storage {
   /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` as long as they may still
   ///   be read at that
   void drop(byte[] start, byte[] end, long readUntil);
+
+  /// Has the leader of a sequence's shard take values, outside of any transaction. A transaction
+  /// that locks the key sees the exact state; one that only reads it may see a later one.
+  ///
+  /// @param count 0 only reads
+  /// @return the state before; null if leaders do not serve sequences, and nothing was done
+  default @Nullable SequenceState advanceSequence(byte[] key, Progression progression, long count) {
+    return null;
+  }
 
   /// Does something in a transaction of its own, commits it, and returns what came of it.
   default <R> R transact(Function<StorageTransaction, R> work) {

@@ -104,6 +104,15 @@ public interface StorageTransaction {
     return lock(keys, strength, policy, false);
   }
 
+  /// Fetches in one round trip what is about to be read and locked. A hint: it changes no result,
+  /// and waits for no lock.
+  default void prefetch(List<byte[]> reads, List<KeyLock> locks) {}
+
+  /// Releases the prefetched locks that were not asked for since.
+  default void endPrefetch() {}
+
+  record KeyLock(byte[] key, LockStrength strength) {}
+
   /// Returns whether all four strengths are told apart. While the cluster works at an older level
   /// there are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
   boolean hasLockModes();
@@ -123,6 +132,11 @@ public interface StorageTransaction {
   /// @param patch as {@link io.halcyon.sql.table.RowPatch} has it; null removes the row
   /// @return false if that cannot be done; nothing has happened then
   boolean patch(byte[] key, byte @Nullable [] patch);
+
+  /// Returns what the commit was answered about a patch; empty for nothing.
+  default byte[] patchAnswer() {
+    return new byte[0];
+  }
 
   /// As {@link Storage#hasValuesApart}.
   boolean hasValuesApart();

@@ -51,6 +51,7 @@ public final class Changes {
   private final StoredTables tables;
   private final Isolation isolation;
   private final HeldWrites writes;
+  private final Prefetches prefetches;
   private final Deferrals deferrals;
   private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
@@ -77,7 +78,8 @@ public final class Changes {
       Isolation isolation,
       Deferrals deferrals) {
     this.transaction = transaction;
-    this.writes = new HeldWrites(transaction, tables);
+    this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
+    this.writes = new HeldWrites(transaction, tables, prefetches);
     this.exclusions = new Exclusions(this, writes);
     this.moved = new MovedRows(transaction);
     this.catalog = catalog;
@@ -182,6 +184,9 @@ public final class Changes {
     now.displaced.clear();
     exclusions.statementEnded();
     foreignKeys.statementEnded();
+    if (interrupted.isEmpty()) {
+      prefetches.statementEnded();
+    }
     settled.run();
     StatementChanges.drain(now.afterRows);
     StatementChanges.drain(now.afterStatement);
@@ -276,6 +281,10 @@ public final class Changes {
     return exclusions;
   }
 
+  public Prefetches prefetches() {
+    return prefetches;
+  }
+
   public Presumed presumed() {
     return writes.presumed();
   }
@@ -354,7 +363,8 @@ public final class Changes {
   public void insert(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writing(table, null);
-      writer(table).insert(rows);
+      prefetches.withParents(
+          () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
       count(table, rows);
       exclusions.rowsCame(table, null, rows);
       foreignKeys.childrenCame(table, null, rows);

@@ -264,9 +264,8 @@ final class EntryLayout {
     return value;
   }
 
-  /// Returns the {@link RowPatch} that sets columns, by ordinal.
-  byte[] patch(Map<Integer, @Nullable Object> values) {
-    return codec.patch(values);
+  RowCodec codec() {
+    return codec;
   }
 
   /// Reads columns of an entry into one row of vectors.

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Foreign keys in one transaction: what has to be there, what must not be referred to any more,
@@ -87,6 +89,27 @@ final class ForeignKeys {
   /// @param before what they were; null if they are new
   void childrenCame(TableDescriptor child, @Nullable Batch before, Batch rows) {
     childrenCame(child, enforced(child), before, rows);
+  }
+
+  /// Returns the primary keys of the parents that a few new rows will lock when the statement ends.
+  List<byte[]> parentRows(TableDescriptor child, Batch rows) {
+    List<byte[]> keys = new ArrayList<>();
+    if (changes.now().rows + rows.size() > Prefetches.ROWS_MAX) {
+      return keys;
+    }
+    try {
+      for (ForeignKeyDescriptor key : enforced(child)) {
+        if (key.index() == IndexDescriptor.PRIMARY && !changes.deferrals().deferred(key)) {
+          checks(child, key, null, rows).stream()
+              .map(this::parentKey)
+              .filter(Objects::nonNull)
+              .forEach(keys::add);
+        }
+      }
+    } catch (SqlError _) {
+      // The check raises it again, after a duplicate key has had its turn.
+    }
+    return keys;
   }
 
   /// Rows that are there must meet a new constraint.
@@ -465,6 +488,18 @@ final class ForeignKeys {
     }
     StorageTransaction transaction = changes.transaction();
     boolean serializable = changes.isolation() == Isolation.SERIALIZABLE;
+    if (byIndex.size() > 1
+        && !bulk
+        && keys.size() <= Prefetches.ROWS_MAX
+        && !checks.getFirst().parentSide()) {
+      changes
+          .prefetches()
+          .ofParents(
+              IntStream.range(0, keys.size())
+                  .filter(i -> checks.get(i).key().index() == IndexDescriptor.PRIMARY)
+                  .mapToObj(keys::get)
+                  .toList());
+    }
     Set<Bytes> present = new HashSet<>();
     byIndex.forEach((index, distinct) -> {
       List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();

@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -16,6 +17,7 @@ final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
   private final Presumed presumed;
+  private final Prefetches prefetches;
   private @Nullable SpillingMap held;
   private ValueRoom room = ValueRoom.ANY;
 
@@ -49,7 +51,8 @@ final class HeldWrites implements EntryWrites {
     }
   }
 
-  HeldWrites(StorageTransaction transaction, StoredTables tables) {
+  HeldWrites(StorageTransaction transaction, StoredTables tables, Prefetches prefetches) {
+    this.prefetches = prefetches;
     this.transaction = transaction;
     this.tables = tables;
     this.presumed = new Presumed(transaction);
@@ -163,8 +166,9 @@ final class HeldWrites implements EntryWrites {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    List<byte @Nullable []> found =
-        new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
+    RowLock lock = tables.locks().ofKeys(keys.size());
+    prefetches.beforeRead(keys, lock);
+    List<byte @Nullable []> found = new ArrayList<>(EntrySource.read(transaction, keys, lock));
     if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
         byte[] write = held.get(keys.get(i));

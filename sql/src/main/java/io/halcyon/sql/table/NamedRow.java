@@ -1,6 +1,5 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -9,19 +8,14 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -34,16 +28,13 @@ import org.jspecify.annotations.Nullable;
 final class NamedRow {
   private NamedRow() {}
 
-  /// Returns the ordinals of the columns of a table that can be set with no regard to the rest of
-  /// their row, or to anything else that is stored.
+  /// Returns the ordinals of the columns of a table that no index, foreign key, domain or generated
+  /// column depends on.
   static Set<Integer> looseColumns(TableLayout layout) {
     TableDescriptor table = layout.table();
-    // PostgreSQL makes all checks anew, whichever column is set.
-    if (!table.checks().isEmpty()) {
-      return Set.of();
-    }
+
     Set<Integer> bound = new HashSet<>(layout.domains().keySet());
-    layout.invariants().forEach(each -> StoredTables.columns(each, bound));
+    layout.invariantsBesideChecks().forEach(each -> StoredTables.columns(each, bound));
     for (IndexLayout index : layout.indexes()) {
       index.subjects().forEach(each -> StoredTables.columns(each, bound));
       index.index().include().forEach(column -> bound.add(table.ordinal(column)));
@@ -58,35 +49,6 @@ final class NamedRow {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns whether an update sets only loose columns, to values that need no row.
-  static boolean mayPatch(TableLayout layout, Map<Integer, BoundExpression> assignments) {
-    return layout.loose().containsAll(assignments.keySet())
-        && !Lists.any(assignments.values(), value -> !isGiven(value));
-  }
-
-  /// Returns the patch of an update that {@link #mayPatch}; null if it has to read after all.
-  static byte @Nullable [] patch(
-      TableLayout layout, Map<Integer, BoundExpression> assignments, EvaluationContext context) {
-    Map<Integer, @Nullable Object> values = new HashMap<>();
-    for (Map.Entry<Integer, BoundExpression> set : assignments.entrySet()) {
-      Object value;
-      try {
-        value = CompiledExpression.value(set.getValue(), context);
-      } catch (SqlError onlyIfThereIsARow) {
-        return null;
-      }
-      if (value == null && layout.table().columns().get(set.getKey()).notNull()) {
-        return null;
-      }
-      if (Footprint.ofOne(value) > StoredKey.VALUE_BYTES_MAX) {
-        return null;
-      }
-      values.put(set.getKey(), value);
-    }
-    byte[] patch = layout.rows().patch(values);
-    return patch.length > StoredKey.VALUE_BYTES_MAX ? null : patch;
-  }
-
   /// Returns whether nothing goes or happens along with a row that is removed.
   static boolean goesAlone(TableDescriptor table, CatalogSnapshot catalog) {
     return table.indexes().size() == 1 && catalog.referring(table.id()).isEmpty();
@@ -94,25 +56,35 @@ final class NamedRow {
 
   /// Returns the key of the row that a change is of if it is there; null unless there is just one.
   static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
-    if (!(source instanceof BoundQuery.Filter(BoundQuery.Scan _, BoundExpression where))) {
-      return null;
-    }
-    List<BoundExpression> conditions =
-        where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
-    IndexMatch match =
-        StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions));
-    if (!match.unique()
+    IndexMatch match = match(layout, source);
+    if (match == null
         || Lists.any(layout.rows().parts(), part -> sharesKeys(part.type()))
-        || conditions.size() != match.equal().size()
-        || Lists.any(
-            match.equal(),
-            part ->
-                part.kind() != Comparison.Kind.EQUAL
-                    || !isGiven(Objects.requireNonNull(part.value())))) {
+        || conditions(source).size() != match.equal().size()) {
       return null;
     }
     List<KeyRange> points = KeyRanges.of(match, context).ranges();
     return points.size() == 1 ? points.getFirst().start() : null;
+  }
+
+  /// Returns the equalities that give a change's whole primary key; null if there are none.
+  static @Nullable IndexMatch match(TableLayout layout, BoundQuery source) {
+    IndexMatch match =
+        StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions(source)));
+    boolean named =
+        match.unique()
+            && !Lists.any(
+                match.equal(),
+                part ->
+                    part.kind() != Comparison.Kind.EQUAL
+                        || !isGiven(Objects.requireNonNull(part.value())));
+    return named ? match : null;
+  }
+
+  private static List<BoundExpression> conditions(BoundQuery source) {
+    if (!(source instanceof BoundQuery.Filter(BoundQuery.Scan _, BoundExpression where))) {
+      return List.of();
+    }
+    return where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
   }
 
   /// Returns whether values that are not equal may have one key, so that only the row can tell.
@@ -121,7 +93,7 @@ final class NamedRow {
   }
 
   /// Returns whether a value needs no row, and nobody can tell whether it was computed.
-  private static boolean isGiven(BoundExpression expression) {
+  static boolean isGiven(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Column _, BoundExpression.Subquery _ -> false;
       case BoundExpression.Call call

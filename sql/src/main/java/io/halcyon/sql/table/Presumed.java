@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ public final class Presumed {
   private final StorageTransaction transaction;
   private boolean allowed;
   private boolean patched;
+  private @Nullable UpdatePushdown returning;
   private List<Wanted> vacant = List.of();
 
   Presumed(StorageTransaction transaction) {
@@ -53,24 +55,40 @@ public final class Presumed {
   /// @return false if nothing was done
   boolean row(
       BoundChange change, TableLayout layout, CatalogSnapshot catalog, EvaluationContext context) {
-    boolean may = allowed && !change.returning().given();
+    boolean may = allowed;
     allowed = false;
     if (!may) {
       return false;
     }
     if (change instanceof BoundChange.Update update) {
-      byte[] key =
-          NamedRow.mayPatch(layout, update.assignments())
-              ? NamedRow.key(layout, update.source(), context)
-              : null;
-      byte[] patch = key == null ? null : NamedRow.patch(layout, update.assignments(), context);
-      patched = key != null && patch != null && transaction.patch(key, patch);
+      patched = update(update, layout, context);
     } else if (change instanceof BoundChange.Delete delete
+        && !delete.returning().given()
         && NamedRow.goesAlone(layout.table(), catalog)) {
       byte[] key = NamedRow.key(layout, delete.source(), context);
       patched = key != null && transaction.patch(key, null);
     }
     return patched;
+  }
+
+  private boolean update(BoundChange.Update update, TableLayout layout, EvaluationContext context) {
+    boolean alone =
+        layout.loose().containsAll(update.assignments().keySet())
+            && update.target().checks().updated().isEmpty();
+    byte[] key = alone ? NamedRow.key(layout, update.source(), context) : null;
+    if (key == null) {
+      return false;
+    }
+    UpdatePushdown pushdown = new UpdatePushdown(layout, key, context);
+    byte[] patch = pushdown.patch(update);
+    boolean done = patch != null && transaction.patch(key, patch);
+    returning = done && update.returning().given() ? pushdown : null;
+    return done;
+  }
+
+  /// Returns the row of `RETURNING` of a patch that has committed; null if there is none.
+  public @Nullable Batch returned() {
+    return returning == null ? null : returning.returning(transaction.patchAnswer());
   }
 
   /// Returns whether a row is presumed to be there.

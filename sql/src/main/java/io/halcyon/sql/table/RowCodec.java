@@ -119,15 +119,24 @@ final class RowCodec {
 
   /// @return the id of the last field that was written
   private int field(int ordinal, @Nullable Object value, int last, ByteSink out) {
+    if (value == null && missing[ordinal] == null) {
+      return last;
+    }
     int id = columns.get(ordinal).id();
-    long delta = (long) (id - last) << 3;
+    field((long) (id - last) << 3, types[ordinal], value, table, out);
+    return id;
+  }
+
+  /// @param delta the field's head without its kind
+  /// @param table whose limit on the size of rows applies; null for none
+  static void field(
+      long delta,
+      SqlType type,
+      @Nullable Object value,
+      @Nullable TableDescriptor table,
+      ByteSink out) {
     switch (value) {
-      case null -> {
-        if (missing[ordinal] == null) {
-          return last;
-        }
-        out.unsigned(delta | NULL);
-      }
+      case null -> out.unsigned(delta | NULL);
       case Integer number -> {
         out.unsigned(delta | INTEGER);
         out.signed(number);
@@ -144,8 +153,8 @@ final class RowCodec {
       default -> {
         out.unsigned(delta | BYTES);
         ByteSink bytes = new ByteSink();
-        ValueCodec.write(types[ordinal], value, bytes);
-        if (!table.temporary()) {
+        ValueCodec.write(type, value, bytes);
+        if (table != null && !table.temporary()) {
           // Before it is copied once more.
           ValuesApart.requireRow(table, (long) out.length() + bytes.length());
         }
@@ -153,7 +162,10 @@ final class RowCodec {
         out.append(bytes);
       }
     }
-    return id;
+  }
+
+  ComputedPatch.Input input(int ordinal) {
+    return new ComputedPatch.Input(columns.get(ordinal).id(), types[ordinal], missing[ordinal]);
   }
 
   private void keepNewer(byte[] before, int last, ByteSink out) {
@@ -241,6 +253,12 @@ final class RowCodec {
         out[slot].set(row, missing[ordinal]);
       }
     }
+  }
+
+  static @Nullable Object value(StoredFields field, SqlType type) {
+    return field.kind() == INTEGER
+        ? ValueCodec.readAny(type, field.payload())
+        : value(field.kind(), type, field.payload());
   }
 
   /// Reads the payload of a field that must hold a value of a type.

@@ -209,6 +209,12 @@ public final class TableLayout {
   /// Returns all expressions that stored rows and entries are to agree with.
   public List<BoundExpression> invariants() {
     List<BoundExpression> all = new ArrayList<>(checks);
+    all.addAll(invariantsBesideChecks());
+    return all;
+  }
+
+  List<BoundExpression> invariantsBesideChecks() {
+    List<BoundExpression> all = new ArrayList<>();
     domains.values().forEach(all::addAll);
     for (IndexLayout index : indexes) {
       all.addAll(index.expressions());

@@ -242,6 +242,7 @@ final class InMemoryStorage implements Storage {
     private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
     private final List<byte[]> presumed = new ArrayList<>();
     private boolean patchFailed;
+    private byte @Nullable [] patchAnswer;
     private boolean exclusive;
     private boolean readOnly;
 
@@ -468,8 +469,14 @@ final class InMemoryStorage implements Storage {
         delete(key);
       } else {
         put(key, patched);
+        patchAnswer = RowPatch.answer(patched, patch);
       }
       return true;
+    }
+
+    @Override
+    public byte[] patchAnswer() {
+      return Objects.requireNonNullElse(patchAnswer, new byte[0]);
     }
 
     @Override

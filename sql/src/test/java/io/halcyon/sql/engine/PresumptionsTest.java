@@ -9,6 +9,7 @@ import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.table.RowPatch;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,11 +157,13 @@ class PresumptionsTest {
       textBlock =
           """
           set note = upper('x'), added = null, n = default where a = 1 and b = 'b'; false
-          set n = n + 1 where a = 1 and b = 'b'; true
+          set n = n + a, added = added * 2, note = note || 'x' where a = 1 and b = 'b'; false
+          set note = repeat(note, added) where a = 1 and b = 'b'; true
+          set n = n + 1 where a = 1 and b = 'b' returning pg_sleep(0); true
           set f = random() where a = 1 and b = 'b'; true
           set note = 'x' where a = 1 and b = 'b' and flag; true
           set note = 'x' where a = 1; true
-          set note = 'x' where a = 1 and b = 'b' returning n; true
+          set note = 'x' where a = 1 and b = 'b' returning *, n + 1, now(); false
           set note = 'x', included = 1 where a = 1 and b = 'b'; true
           """)
   void anUpdateOfLooseColumnsOfOneRowReadsNothing(String rest, boolean reads) {
@@ -206,6 +209,73 @@ class PresumptionsTest {
     }
     alone.run(
         "select bt_index_check('w1'), bt_index_check('w2'), bt_index_check('w3'), bt_index_check('w_pkey')");
+  }
+
+  @SeededTest(runs = 2)
+  void computedUpdatesComeToWhatTheyDoInBlocks(RandomGenerator random) {
+    SessionRunner inBlocks = new SessionRunner();
+    String tables =
+        """
+        create type mood as enum ('low', 'high');
+        create domain positive as int check (value > 0);
+        create table c (
+          id int, k numeric, i smallint not null check (i <> id + 7), n numeric(6, 2), f float4,
+          s varchar(4) check (s not in ('aab', 'b')), m mood, p positive, primary key (id, k));
+        insert into c select g, 1.0, g, g, g, 'a', 'low', g from generate_series(1, 6) g;
+        alter table c add added bigint default 5, add check (p <> 6) not valid
+        """;
+    sql.run(tables);
+    inBlocks.run(tables);
+    List<String> operands =
+        List.of(
+            "id",
+            "k",
+            "i",
+            "n",
+            "f",
+            "p",
+            "added",
+            "0",
+            "1",
+            "2",
+            "300",
+            "null::int",
+            "length(s)",
+            "case i when 2 then 0 else 3 end",
+            "coalesce(n, 1)");
+    Supplier<String> number =
+        () ->
+            any(operands, random)
+                + any(List.of(" + ", " - ", " * ", " / "), random)
+                + any(operands, random);
+    for (int i = 0; i < 200; i++) {
+      String update =
+          "update c set %s = %s%s where id = %d and k = 1 %s"
+              .formatted(
+                  any(List.of("i", "n", "f", "added"), random),
+                  number.get(),
+                  any(
+                      List.of("", "", ", s = s || 'b'", ", s = 'aa'", ", m = 'high'", ", s = null"),
+                      random),
+                  random.nextInt(7),
+                  any(
+                      List.of(
+                          "",
+                          "returning *",
+                          "returning id",
+                          "returning c",
+                          "returning " + number.get()),
+                      random));
+      SessionRunner alone = new SessionRunner(sql.storage);
+      inBlocks.run("begin");
+      assertThat(alone.ask(update)).as(update).isEqualTo(inBlocks.ask(update));
+      inBlocks.run("commit");
+      assertThat(alone.run("table c")).as(update).isEqualTo(inBlocks.run("table c"));
+    }
+  }
+
+  private static String any(List<String> among, RandomGenerator random) {
+    return among.get(random.nextInt(among.size()));
   }
 
   private static String update(RandomGenerator random) {

@@ -65,7 +65,12 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = world.scheduler().random();
-      if (scene.oneRoundReads() && random.nextBoolean()) {
+      if (scene.holding()) {
+        run(
+            random.nextBoolean()
+                ? TxnHeldRows.program(nextRequest(), random)
+                : TxnProgram.inserting(nextRequest(), random));
+      } else if (scene.oneRoundReads() && random.nextBoolean()) {
         run(TxnIndexReads.program(nextRequest(), random));
       } else if (scene.locking() && random.nextInt(4) > 0) {
         run(TxnProgram.withLockModes(nextRequest(), random));

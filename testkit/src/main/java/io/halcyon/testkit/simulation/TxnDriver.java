@@ -100,6 +100,15 @@ final class TxnDriver {
     return commitNanos;
   }
 
+  boolean committing() {
+    return committing;
+  }
+
+  /// Returns the key whose new value the commit is answered with; null if it gives its own answer.
+  @Nullable Key answeredKey() {
+    return scene.holding() && patch != null ? patch.key() : null;
+  }
+
   Isolation isolation() {
     return program.isolation();
   }
@@ -323,6 +332,8 @@ final class TxnDriver {
           Statement.Ranges _,
           Statement.Lock _,
           Statement.Presume _,
+          Statement.Prefetch _,
+          Statement.EndPrefetch _,
           Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.SwapSnapshot _,

@@ -77,7 +77,11 @@ final class TxnHistory {
       each.presumed.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
-        case SNAPSHOT -> each.seen.forEach(seen -> firstCommitterWins(each, seen));
+        case SNAPSHOT ->
+            each.seen.forEach(seen -> {
+              asOfItsSnapshot(each, seen);
+              firstCommitterWins(each, seen);
+            });
         case READ_COMMITTED ->
             each.seen.stream()
                 .filter(seen -> seen.statement() instanceof Statement.Lock)
@@ -121,6 +125,10 @@ final class TxnHistory {
       for (Row row : seen.rows()) {
         found.put(row.key(), row.version());
         expect(txn, row.key(), row.version(), own);
+        check(
+            !txn.wrote.isEmpty() || truth.toldAt(row.key(), own) >= txn.at,
+            "no shard keeps writers of " + row.key() + " above the snapshot",
+            txn);
       }
       if (sawAll(seen.statement())) {
         for (Key key : TxnScene.KEYS) {
@@ -129,6 +137,17 @@ final class TxnHistory {
           }
         }
       }
+    }
+  }
+
+  /// Also rows that no shard was asked for.
+  private void asOfItsSnapshot(Committed txn, Seen seen) {
+    for (Row row : seen.rows()) {
+      Version expected = truth.at(row.key(), seen.readAt(), txn.owner);
+      check(
+          Objects.equals(row.version().value(), expected.value()),
+          "a snapshot missed " + expected,
+          txn);
     }
   }
 

@@ -88,6 +88,7 @@ final class TxnMutants {
       case Request.Heartbeat beat when scene.weak(TxnWeakening.DEADLOCKS_UNSEEN) ->
           new Request.Heartbeat(beat.txn(), List.of());
       case Request.Apply _,
+          Request.NextValues _,
           Request.Read _,
           Request.Refresh _,
           Request.Lock _,
@@ -129,7 +130,7 @@ final class TxnMutants {
     return new Write(
         write.key(),
         write.value(),
-        write.basis(),
+        TxnHeldRows.since(scene, driver, write.basis()),
         write.kind(),
         write.keepsKey() || scene.weak(TxnWeakening.KEY_CHANGES_PASS_KEY_SHARE),
         scene.weak(TxnWeakening.WRITTEN_LOCKS_NOT_VERIFIED) ? 0 : write.grant());
@@ -166,6 +167,7 @@ final class TxnMutants {
       case Request.Commit commit when scene.weak(TxnWeakening.ANSWER_BEFORE_DECISION) ->
           new Response.Ended(commit.txn(), new TxnOutcome.Committed(commit.at()), commit.answer());
       case Request.Apply _,
+          Request.NextValues _,
           Request.Read _,
           Request.Refresh _,
           Request.Lock _,

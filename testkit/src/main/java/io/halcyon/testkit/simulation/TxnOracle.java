@@ -52,6 +52,7 @@ final class TxnOracle {
   private final Set<TxnId> aborted = new HashSet<>();
   private final Map<TxnId, Long> pushed = new HashMap<>();
   private final Set<RequestId> acknowledged = new HashSet<>();
+  private final Set<TxnId> sequenceRequests = new HashSet<>();
   private final TxnAnswers answers;
 
   TxnOracle(World world) {
@@ -114,6 +115,9 @@ final class TxnOracle {
         case Change.PutVersion put -> {
           if (ended != null) {
             commits(put.key(), put.at(), written(ended.winner(), put));
+          } else if (TxnSequence.isWriteBack(changes)) {
+            check(put.at() > lowWater, "write-back at or below the low-water mark", put);
+            commits(put.key(), put.at(), written(TxnSequence.LEADER, put));
           } else {
             resolves(put);
           }
@@ -229,6 +233,24 @@ final class TxnOracle {
     locks.answered(by.id(), request, response);
   }
 
+  /// A validation must begin where a shard has last vouched for the key, or before.
+  void validates(TxnDriver driver, Request.Refresh refresh) {
+    Request.Check relied = driver.reliedOn();
+    for (Request.Check each : refresh.checks()) {
+      if (each.span().isPoint()
+          && !each.keyOnly()
+          && (relied == null || !relied.span().equals(each.span()))) {
+        long told = truth.toldAt(each.span().start(), refresh.txn().owner());
+        check(each.from() <= told, "a validation leaves out the time since " + told, refresh);
+      }
+    }
+  }
+
+  /// Returns whether no leader was asked for these values before.
+  boolean isNew(Request.NextValues next) {
+    return sequenceRequests.add(next.txn().id());
+  }
+
   /// A query without a coordinator returns rows.
   void queried(List<Row> rows, long readAt) {
     rows.forEach(row -> answers.row(row, readAt, null));
@@ -275,6 +297,12 @@ final class TxnOracle {
           "told otherwise than decided: " + outcome,
           driver + " " + answer);
       if (outcome.winner().equals(driver.coordinator().id())) {
+        Key patched = driver.answeredKey();
+        check(
+            patched == null
+                || committed.answer().equals(truth.at(patched, committed.at(), null).value()),
+            "a patch was answered with another value than it made",
+            driver);
         history.committed(driver, committed.at());
         locks.committed(driver, committed.at());
       }

@@ -144,18 +144,18 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return new TxnProgram(request, any(random), isolation, steps);
   }
 
-  private static Step lock(Key key, RandomGenerator random) {
+  static Step lock(Key key, RandomGenerator random) {
     LockMode mode =
         random.nextInt(3) == 0 ? LockMode.KEY_SHARED : any(List.of(LockMode.values()), random);
     return new Step.Say(
         new Statement.Lock(List.of(key), mode, policy(random), random.nextBoolean()));
   }
 
-  private static Key any(RandomGenerator random) {
+  static Key any(RandomGenerator random) {
     return any(TxnScene.KEYS, random);
   }
 
-  private static <T> T any(List<T> among, RandomGenerator random) {
+  static <T> T any(List<T> among, RandomGenerator random) {
     return among.get(random.nextInt(among.size()));
   }
 
@@ -204,7 +204,7 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return steps;
   }
 
-  private static Step get(List<Key> keys) {
+  static Step get(List<Key> keys) {
     return new Step.Say(new Statement.Get(keys));
   }
 

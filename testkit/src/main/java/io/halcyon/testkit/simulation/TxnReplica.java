@@ -145,7 +145,7 @@ final class TxnReplica implements RaftMember.Listener {
             new Bound(now.term, now.raised),
             now.disk,
             cache(now),
-            TxnProgram::patched,
+            scene.holding() ? TxnHeldRows.PATCHER : TxnProgram::patched,
             (mapping, entries) -> TxnIndexReads.ownedRows(scene, state.owned(), mapping, entries),
             locks);
   }
@@ -288,7 +288,14 @@ final class TxnReplica implements RaftMember.Listener {
     }
     evaluating = request;
     long millis = node.machine().clock().monotonicNanos() / Scheduler.MILLI;
-    List<Effect> effects = participant.step(input, new Now(node.hlc().tick(), millis));
+    long hlc = node.hlc().tick();
+    List<Effect> effects = participant.step(input, new Now(hlc, millis));
+    if (request instanceof Request.NextValues next
+        && scene.oracle().isNew(next)
+        && Lists.any(effects, effect -> effect instanceof Effect.Reply(_, Response.Rows _, _))) {
+      // Values from memory are a read as of now (C1).
+      world.oracle().covered(node, raft, now.term, hlc);
+    }
     evaluating = null;
     Input lost = Objects.requireNonNull(now.disk).reservationLost(effects);
     for (Effect effect : effects) {
@@ -370,6 +377,12 @@ final class TxnReplica implements RaftMember.Listener {
   }
 
   private List<Change> recorded(List<Change> changes) {
+    if (scene.servesSequence()) {
+      return TxnSequence.recorded(scene, changes);
+    }
+    if (scene.weak(TxnWeakening.PATCH_ANSWER_FORGOTTEN)) {
+      return TxnHeldRows.withoutPatchAnswer(changes);
+    }
     boolean recovery =
         changes.stream()
             .anyMatch(change ->
@@ -402,7 +415,11 @@ final class TxnReplica implements RaftMember.Listener {
       // Only the log binds a later leader to this promise (C1).
       world.oracle().covered(node, raft, now.term, above);
     }
-    long shown = scene.weak(TxnWeakening.FORGET_FLOOR) ? 0 : reply.shown();
+    boolean early =
+        scene.weak(TxnWeakening.FORGET_FLOOR)
+            || (scene.weak(TxnWeakening.SEQUENCE_WITHOUT_FLOOR)
+                && waiting.request instanceof Request.NextValues);
+    long shown = early ? 0 : reply.shown();
     node.show(
         shown,
         waiting.session,
@@ -443,6 +460,9 @@ final class TxnReplica implements RaftMember.Listener {
     }
 
     private TxnWeakening clause() {
+      if (evaluating instanceof Request.NextValues) {
+        return TxnWeakening.SEQUENCE_WITHOUT_BOUND;
+      }
       if (evaluating instanceof Request.Push) {
         return TxnWeakening.PUSH_WITHOUT_BOUND;
       }

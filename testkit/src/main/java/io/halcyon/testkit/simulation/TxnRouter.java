@@ -208,7 +208,10 @@ final class TxnRouter {
       return;
     }
     TxnMutants mutants = new TxnMutants(scene, driver);
-    Request request = mutants.rewritten(send.request());
+    Request request = mutants.rewritten(TxnHeldRows.rewritten(scene, driver, send.request()));
+    if (scene.holding() && request instanceof Request.Refresh refresh) {
+      scene.oracle().validates(driver, refresh);
+    }
     Response made = mutants.answeredWithoutAsking(request);
     if (made != null) {
       later(() -> input(id, driver, new Input.Answered(send.call(), made)));

@@ -68,6 +68,11 @@ final class TxnRouting implements Routing {
   }
 
   @Override
+  public boolean keepsRows() {
+    return scene.holding();
+  }
+
+  @Override
   public ShardId shardOf(Key key) {
     return ofStep.shardOf(key);
   }

@@ -31,6 +31,8 @@ final class TxnScene {
   private boolean spilling;
   private boolean oneRoundReads;
   private boolean inserting;
+  private boolean sequence;
+  private boolean holding;
   private boolean slowDisks;
   private boolean locking;
   private boolean handingOver;
@@ -143,6 +145,26 @@ final class TxnScene {
 
   boolean inserting() {
     return inserting;
+  }
+
+  /// From now on transactions keep and prefetch rows, and patches are answered.
+  void holdRows() {
+    holding = true;
+    locking = true;
+    inserting = true;
+  }
+
+  boolean holding() {
+    return holding;
+  }
+
+  /// From now on clients take values of a sequence instead of running transactions.
+  void serveSequence() {
+    sequence = true;
+  }
+
+  boolean servesSequence() {
+    return sequence;
   }
 
   /// From now on shards know all lock modes, and most transactions lock.

@@ -150,6 +150,41 @@ public final class TxnSimulation {
         tracing);
   }
 
+  /// Runs one seed in which transactions keep and prefetch rows. Some seeds add moving keys,
+  /// impatient sessions, a split, lock handovers or asynchronous reads.
+  public static Result runHolding(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.holdRows();
+          if (seed % 5 == 0) {
+            scene.losePatience();
+          } else if (seed % 6 == 0) {
+            scene.handOver();
+            scene.beginUnsplit();
+          } else if (seed % 7 == 0) {
+            scene.handOver();
+          } else if (seed % 4 == 0) {
+            scene.slowDownDisks();
+          }
+        };
+    return run(seed, weakenings, seed % 3 == 0, manner, tracing);
+  }
+
+  /// Runs one seed in which clients share a sequence; with every fourth its shard splits, with
+  /// every second its key moves, with every third shards read asynchronously.
+  public static Result runSequence(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner = TxnScene::serveSequence;
+    if (seed % 4 == 0) {
+      manner = manner.andThen(TxnScene::handOver).andThen(TxnScene::beginUnsplit);
+    }
+    return run(
+        seed,
+        weakenings,
+        seed % 2 == 0,
+        seed % 3 == 0 ? manner.andThen(TxnScene::slowDownDisks) : manner,
+        tracing);
+  }
+
   /// Runs one seed with all four lock modes, upgrades and savepoints; with every third keys move,
   /// with every fourth sessions are impatient, with every fifth keys are written without being
   /// read.
@@ -259,7 +294,11 @@ public final class TxnSimulation {
     for (int i = 1; i <= count; i++) {
       clients.add(new TxnClient(world, scene, i));
     }
-    clients.forEach(TxnClient::start);
+    if (scene.servesSequence()) {
+      new TxnSequence(world, scene, process).start(count);
+    } else {
+      clients.forEach(TxnClient::start);
+    }
     long faultsEnd = settings.faultMillis() * Scheduler.MILLI;
     while (scheduler.step(faultsEnd)) {
       world.oracle().afterEvent();

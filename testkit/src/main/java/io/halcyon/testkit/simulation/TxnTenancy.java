@@ -149,6 +149,7 @@ final class TxnTenancy {
               && owns(commit.writes().stream().map(Write::key).toList());
       case Request.Abort abort -> owns(List.of(abort.txn().anchor()));
       case Request.Heartbeat beat -> owns(List.of(beat.txn().anchor()));
+      case Request.NextValues next -> owns(List.of(next.txn().anchor()));
       case Request.Forget forget -> owns(List.of(forget.txn().anchor()));
       case Request.Status status -> owns(List.of(status.txn().anchor()));
       case Request.Release _, Request.Unlock _, Request.Touch _ -> true;

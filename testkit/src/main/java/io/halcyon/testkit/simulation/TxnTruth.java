@@ -84,6 +84,11 @@ final class TxnTruth {
     return latest;
   }
 
+  /// Returns the greatest timestamp at which `reader` was told what `key` is.
+  long toldAt(Key key, Owner reader) {
+    return reads.getOrDefault(key, Map.of()).getOrDefault(Optional.of(reader), 0L);
+  }
+
   NavigableMap<Key, NavigableMap<Long, Written>> versions() {
     return versions;
   }

@@ -73,6 +73,20 @@ public enum TxnWeakening {
   INSERT_OVERWRITES,
   /// A patch is written as it is, whatever is there.
   PATCH_OVERWRITES,
+  /// Locked rows that a refresh has skipped count as refreshed.
+  SKIPPED_ROWS_REFRESHED,
+  /// A commit without writes does not validate the rows that a refresh has skipped.
+  SKIPPED_ROWS_NOT_VALIDATED,
+  /// What a patch has made is answered, but not remembered with the request.
+  PATCH_ANSWER_FORGOTTEN,
+  /// C1: a deposed leader serves a sequence from memory.
+  SEQUENCE_WITHOUT_BOUND,
+  /// C2: a sequence's values are returned before the floor has passed their log entry.
+  SEQUENCE_WITHOUT_FLOOR,
+  /// Only the values that were asked for are logged, not those served from memory afterwards.
+  SEQUENCE_NOT_LOGGED_AHEAD,
+  /// The position that is written back omits the last value.
+  SEQUENCE_WRITTEN_BACK_SHORT,
   /// H1: a leader goes on granting and releasing locks while it saves them.
   HANDOVER_WHILE_SERVING,
   /// H2: a leader serves without having removed the saved locks.
@@ -166,6 +180,16 @@ public enum TxnWeakening {
   /// Returns whether it concerns the four lock modes, or the verification of locks.
   public boolean ofLockModes() {
     return compareTo(WRITTEN_LOCKS_NOT_VERIFIED) >= 0 && compareTo(KEY_SHARE_NOT_PINNED) <= 0;
+  }
+
+  /// Returns whether it concerns held rows, or the answers of patches.
+  public boolean ofHeldRows() {
+    return compareTo(SKIPPED_ROWS_REFRESHED) >= 0 && compareTo(PATCH_ANSWER_FORGOTTEN) <= 0;
+  }
+
+  /// Returns whether it concerns sequences.
+  public boolean ofSequences() {
+    return compareTo(SEQUENCE_WITHOUT_BOUND) >= 0 && compareTo(SEQUENCE_WRITTEN_BACK_SHORT) <= 0;
   }
 
   /// Returns whether it concerns the handover of locks.

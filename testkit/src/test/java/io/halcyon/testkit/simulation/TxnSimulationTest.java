@@ -112,6 +112,24 @@ class TxnSimulationTest {
   }
 
   @Test
+  void heldAndPrefetchedRowsChangeNoResult() {
+    for (long seed : seeds(IMPATIENT / 2, FRESH / 10)) {
+      assertThat(TxnSimulation.runHolding(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHolding(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aSequenceNeverRepeatsAValueAndIncreasesInRealTime() {
+    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+      assertThat(TxnSimulation.runSequence(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSequence(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void locksOfAllModesHoldUntilTheCommitOrItFails() {
     int lost = 0;
     for (long seed : seeds(IMPATIENT, FRESH / 5)) {

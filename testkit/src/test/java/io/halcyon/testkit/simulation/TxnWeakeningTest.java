@@ -46,6 +46,12 @@ class TxnWeakeningTest {
     if (weakening.ofHandover()) {
       return TxnSimulation.runHandingOver(seed, weakenings, false);
     }
+    if (weakening.ofHeldRows()) {
+      return TxnSimulation.runHolding(seed, weakenings, false);
+    }
+    if (weakening.ofSequences()) {
+      return TxnSimulation.runSequence(seed, weakenings, false);
+    }
     if (weakening.ofOneRoundReads()) {
       return TxnSimulation.runReadingInOneRound(seed, weakenings, false);
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// What drivers send in the extended protocol without waiting for answers: batches, and statements
-/// with a limit on their rows (docs/internals/sql-execution.md#batched-inserts).
+/// with a limit on their rows (docs/internals/sql-execution.md#batches).
 class BatchesIT {
   private static final int ROUNDS = 12;
 
@@ -45,10 +45,11 @@ class BatchesIT {
       insert into parent select generate_series(0, 400);
       create table child (
         id int primary key, code int unique, parent int references parent,
-        n int not null default 0 check (n < 100000))
+        n int not null default 0 check (n < 100000));
+      insert into child (id) select generate_series(-30, -1)
       """;
 
-  /// Each has the parameters 1 to 3. The last few are not made together.
+  /// Each has the parameters 1 to 3. The last few inserts are not made together.
   private static final List<String> STATEMENTS =
       List.of(
           "insert into child (id, code, parent) values ($1, $2, $3)",
@@ -61,7 +62,10 @@ class BatchesIT {
           "insert into child (id, code, n) values ($1, $2, $3) on conflict (id)"
               + " do update set code = excluded.code returning id",
           "insert into child (id, code, n) values ($1, $2, $3 + (select count(*) from child)::int)",
-          "insert into child (id, code, n) values ($1, $2, $3) returning $1 + id");
+          "insert into child (id, code, n) values ($1, $2, $3) returning $1 + id",
+          "update child set n = n + 1000 / ($2::int % 97), parent = $3 where id = -($1::int % 40) returning n",
+          "update child set id = -($2::int % 400), n = $3 where id = -($1::int % 40) and n < 20",
+          "delete from child where id = -(100 / ($1::int % 99)) and $2::int > $3::int returning id");
 
   private static EmbeddedCluster cluster;
 

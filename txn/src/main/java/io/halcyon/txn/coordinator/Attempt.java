@@ -3,8 +3,10 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
@@ -27,6 +29,8 @@ final class Attempt {
   private final ReadSet reads;
   private final JoinedRows joined = new JoinedRows();
   private final HeldLocks locks = new HeldLocks();
+  private final SpeculativeLocks speculative = new SpeculativeLocks();
+  private HeldRows rows = new HeldRows();
   // Of all attempts: locks outlive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
   private final Set<Key> contended = new LinkedHashSet<>();
@@ -108,6 +112,26 @@ final class Attempt {
 
   HeldLocks locks() {
     return locks;
+  }
+
+  HeldRows rows() {
+    return rows;
+  }
+
+  SpeculativeLocks speculative() {
+    return speculative;
+  }
+
+  /// Returns a key's row in the snapshot, without own writes; null if its shard has to be asked.
+  @Nullable Row held(Key key) {
+    boolean latest = readAt == 0 && isolation == Isolation.READ_COMMITTED;
+    if (readAt == 0 && !latest) {
+      return null;
+    }
+    Row row = rows.at(key, readAt);
+    SpeculativeLocks.Granted ahead = row == null ? speculative.get(key, LockMode.SHARED) : null;
+    // Nothing may ever verify this lock, so it does not extend the row to a later snapshot.
+    return ahead != null && (latest || ahead.held().isVisibleAt(readAt)) ? ahead.held().row() : row;
   }
 
   /// Takes note that a key's lock does not keep its value from changing any more. What it has shown
@@ -325,6 +349,7 @@ final class Attempt {
     patched = null;
     reads.clear();
     locks.clear();
+    rows = new HeldRows();
     readAt = givenReadAt;
     hasRead = false;
     preparing = false;

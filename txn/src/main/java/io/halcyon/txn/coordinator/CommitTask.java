@@ -76,7 +76,9 @@ final class CommitTask {
       onePhase(turn, txn, List.of(), attempt.readAt(), List.of());
       return;
     }
-    if (attempt.writes().isEmpty() && attempt.locks().count() > 0) {
+    boolean unverified =
+        attempt.locks().count() > 0 || (txn != null && refresher.defersLockedRows());
+    if (attempt.writes().isEmpty() && unverified) {
       refresher.verifyLocks(turn, unlessChanged(next -> verified(next, txn)));
     } else {
       verified(turn, txn);

@@ -179,6 +179,7 @@ public final class Coordinator {
     WriteBuffer writes = desk.attempt().writes();
     return !engaged
         && (statement instanceof Statement.Lock
+            || (statement instanceof Statement.Prefetch prefetch && !prefetch.locks().isEmpty())
             || statement instanceof Statement.Restart
             || (statement instanceof Statement.Put
                 && writes.bytes()
@@ -410,6 +411,11 @@ public final class Coordinator {
                           next,
                           new Answer.Locked(attempt.readAt(), List.copyOf(rows.values()), skipped)))
               .start(turn);
+      case Statement.Prefetch prefetch -> new PrefetchTask(desk).start(turn, prefetch);
+      case Statement.EndPrefetch _ -> {
+        desk.releaseSpeculative(turn);
+        desk.tell(turn, new Answer.Done());
+      }
       case Statement.Put put -> put(turn, put);
       case Statement.Presume presume -> {
         attempt.presume(presume.keys());
@@ -434,6 +440,7 @@ public final class Coordinator {
       case Statement.RollbackTo back -> rollbackTo(turn, back);
       case Statement.ReleaseSavepoint release -> releaseSavepoint(turn, release.name());
       case Statement.Commit commit -> {
+        desk.releaseSpeculative(turn);
         CommitTask task = new CommitTask(desk, pusher, refresher, commit);
         committing = task;
         task.start(turn);
@@ -442,6 +449,7 @@ public final class Coordinator {
         desk.undo(turn, new Answer.RolledBack());
       }
       case Statement.Restart _ -> {
+        desk.releaseSpeculative(turn);
         committing = null;
         if (attempt.superseded()) {
           desk.release(turn);
@@ -455,12 +463,14 @@ public final class Coordinator {
 
   private void rollbackTo(Turn turn, Statement.RollbackTo back) {
     Attempt attempt = desk.attempt();
+    desk.releaseSpeculative(turn);
     int depth = attempt.writes().depthOf(back.name());
     if (!attempt.writes().rollbackTo(back.name())) {
       noSuchSavepoint(turn, back.name());
     } else if (back.unlocks()) {
       Map<Key, @Nullable LockMode> kept = attempt.locks().rollbackTo(depth);
       kept.forEach((key, mode) -> {
+        attempt.rows().unlocked(key);
         if (mode == null || mode == LockMode.KEY_SHARED) {
           attempt.unlocked(key);
         }
@@ -503,7 +513,7 @@ public final class Coordinator {
     if (stays || attempt.readAt() == 0 || attempt.readAt() >= to) {
       desk.tell(turn, new Answer.Done());
     } else {
-      refresher.advance(turn, to, next -> desk.tell(next, new Answer.Done()));
+      refresher.advance(turn, to, false, next -> desk.tell(next, new Answer.Done()));
     }
   }
 

@@ -278,8 +278,17 @@ final class Desk {
   void followMovedLocks() {
     if (routing.ringEpoch() != locksEpoch) {
       attempt.locks().forEach((key, _) -> attempt.lockShards().add(routing.shardOf(key)));
+      attempt.speculative().keys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
       // A running statement may still add locks that were granted before the move.
       locksEpoch = busy ? locksEpoch : routing.ringEpoch();
+    }
+  }
+
+  /// Releases the prefetched locks that no statement has asked for, in the background.
+  void releaseSpeculative(Turn turn) {
+    if (!attempt.speculative().isEmpty()) {
+      new UnlockTask(this, Calls.Scope.BACKGROUND, _ -> {})
+          .start(turn, attempt.speculative().drain(attempt.locks()));
     }
   }
 

@@ -42,6 +42,9 @@ final class LockTask {
   private final Refresher refresher;
   private final Statement.Lock lock;
   private final Then then;
+  private final boolean promised;
+  // Whether it would wait, but asks without waiting first because it has speculative locks.
+  private final boolean probes;
   private final LockMode mode;
   // 0 if the locks are not verified.
   private final long sequence;
@@ -68,6 +71,8 @@ final class LockTask {
     this.refresher = refresher;
     this.lock = lock;
     this.then = then;
+    this.promised = promised;
+    this.probes = lock.policy() == WaitPolicy.WAIT && !desk.attempt().speculative().isEmpty();
     boolean modes = desk.routing().hasLockModes();
     LockMode coarse = lock.mode().isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
     this.mode = modes ? lock.mode() : coarse;
@@ -88,7 +93,13 @@ final class LockTask {
     Map<ShardId, List<Key>> byShard = new LinkedHashMap<>();
     // In key order: those who lock the same keys do not meet head-on in one shard.
     for (Key key : new TreeSet<>(lock.keys())) {
-      byShard.computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>()).add(key);
+      if (!takeHeld(key)) {
+        byShard.computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>()).add(key);
+      }
+    }
+    if (byShard.isEmpty()) {
+      complete(turn);
+      return;
     }
     List<List<Key>> pieces = new ArrayList<>();
     byShard.forEach((shard, keys) -> {
@@ -108,6 +119,33 @@ final class LockTask {
     }
   }
 
+  /// Takes a key's row from a lock that the transaction has already; returns whether there is one.
+  private boolean takeHeld(Key key) {
+    if (sequence == 0) {
+      return false;
+    }
+    Attempt attempt = desk.attempt();
+    Row row = attempt.rows().under(key, mode);
+    if (row != null) {
+      rows.put(key, row);
+      return true;
+    }
+    SpeculativeLocks.Granted ahead = attempt.speculative().get(key, mode);
+    if (ahead == null) {
+      return false;
+    }
+    HeldRows.Held held = ahead.held();
+    // A newer row of the same response must not move the snapshot for this one.
+    long at =
+        attempt.readAt() == 0 || attempt.isolation() == Isolation.READ_COMMITTED
+            ? held.at()
+            : Math.min(held.at(), Math.max(attempt.readAt(), held.from()));
+    rows.put(key, held.row());
+    grants.put(key, new Grant(at, ahead.grant()));
+    latest = Math.max(latest, at);
+    return true;
+  }
+
   private void send(Turn turn, List<Key> keys) {
     Attempt attempt = desk.attempt();
     TxnRef txn = attempt.anchoredAt(keys.getFirst());
@@ -117,7 +155,8 @@ final class LockTask {
             turn,
             Calls.Scope.STATEMENT,
             () -> desk.routing().shardOf(keys.getFirst()),
-            new Request.Lock(txn, keys, mode, lock.policy(), readAt, sequence),
+            new Request.Lock(
+                txn, keys, mode, probes ? WaitPolicy.NOWAIT : lock.policy(), readAt, sequence),
             new Calls.Reaction() {
               @Override
               public void answered(Turn next, Response response) {
@@ -144,6 +183,14 @@ final class LockTask {
   }
 
   private void answered(Turn turn, List<Key> keys, Response response) {
+    if ((probes && response instanceof Response.LockRefused)
+        || (response instanceof Response.Waiting && !desk.attempt().speculative().isEmpty())) {
+      desk.calls().cancelStatement();
+      desk.releaseSpeculative(turn);
+      // With a later sequence number, so that the release does not apply to its keys.
+      new LockTask(desk, pusher, refresher, lock, promised, then).start(turn);
+      return;
+    }
     if (!(response instanceof Response.Waiting)) {
       pusher.waitsNoMore(turn);
     }
@@ -232,16 +279,16 @@ final class LockTask {
       done(turn);
       return;
     }
-    if (attempt.isolation() == Isolation.READ_COMMITTED || rows.isEmpty()) {
+    if (attempt.isolation() == Isolation.READ_COMMITTED || grants.isEmpty()) {
       done(turn);
       return;
     }
     if (attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead() && latest > before) {
-      Key changed = rows.keySet().iterator().next();
+      Key changed = grants.keySet().iterator().next();
       desk.lose(turn, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
       return;
     }
-    refresher.advance(turn, Math.max(before, latest), this::done);
+    refresher.advance(turn, Math.max(before, latest), true, this::done);
   }
 
   private void granted(Key key, Grant grant) {
@@ -250,10 +297,23 @@ final class LockTask {
       absent.add(key);
     } else if (grant.number != 0) {
       attempt.locks().granted(key, mode, grant.number, grant.at);
+      keep(Objects.requireNonNull(rows.get(key)), grant.at);
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
       attempt.lockedAt(grant.at);
+    }
+  }
+
+  private void keep(Row row, long at) {
+    if (!desk.routing().keepsRows()) {
+      return;
+    }
+    Attempt attempt = desk.attempt();
+    attempt.speculative().claimed(row.key(), mode);
+    attempt.rows().locked(row, at, mode);
+    if (mode != LockMode.KEY_SHARED && row.version().exists()) {
+      attempt.reads().unchanged(row.key(), row.version().timestamp(), at);
     }
   }
 
@@ -272,7 +332,9 @@ final class LockTask {
     Map<Key, @Nullable LockMode> released = new LinkedHashMap<>();
     for (Key key : absent) {
       desk.attempt().unlocked(key);
-      released.put(key, null);
+      if (!desk.attempt().speculative().contains(key)) {
+        released.put(key, null);
+      }
     }
     new UnlockTask(desk, Calls.Scope.BACKGROUND, _ -> {}).start(turn, released);
     rows.replaceAll((key, row) -> {

@@ -1,15 +1,18 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -102,9 +105,30 @@ final class ReadSet {
   }
 
   /// Everything is known to be unchanged up to `timestamp`.
-  void refreshed(long timestamp) {
-    reads.replaceAll((_, from) -> Math.max(from, timestamp));
-    locks.replaceAll((_, from) -> Math.max(from, timestamp));
+  ///
+  /// @param skipped the keys that were not checked: they keep their timestamps for the commit
+  void refreshed(long timestamp, Predicate<Key> skipped) {
+    reads.replaceAll((span, from) ->
+        span.isPoint() && skipped.test(span.start()) ? from : Math.max(from, timestamp));
+    locks.replaceAll((key, from) -> skipped.test(key) ? from : Math.max(from, timestamp));
+  }
+
+  /// Returns the keys that were locked no later than they were read, by locks that the commit
+  /// verifies.
+  Set<Key> protectedBy(HeldLocks verified) {
+    Set<Key> keys = new HashSet<>();
+    locks.forEach((key, from) -> {
+      LockMode mode = verified.mode(key);
+      if (mode != null && mode != LockMode.KEY_SHARED && from.equals(since(key))) {
+        keys.add(key);
+      }
+    });
+    return keys;
+  }
+
+  /// A key that was read is unchanged from one timestamp to another.
+  void unchanged(Key key, long from, long upTo) {
+    reads.computeIfPresent(Span.point(key), (_, read) -> read < from ? read : Math.max(read, upTo));
   }
 
   void clear() {

@@ -32,6 +32,9 @@ final class ReadTask {
   /// Own writes that are looked at to tell how many rows a shard is asked for.
   private static final int WRITES_COUNTED_MAX = 16_000;
 
+  /// The rows of a longer page would only displace those that are read again.
+  private static final int SCANNED_ROWS_KEPT_MAX = 64;
+
   private final Desk desk;
   private final Pusher pusher;
   // In the order in which they came: runs that are sorted already.
@@ -90,9 +93,16 @@ final class ReadTask {
     found.putAll(joined);
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     for (Key key : keys) {
-      if (desk.attempt().writes().get(key) == null
-          && !locked.containsKey(key)
-          && !joined.containsKey(key)) {
+      if (desk.attempt().writes().get(key) != null
+          || locked.containsKey(key)
+          || joined.containsKey(key)) {
+        continue;
+      }
+      Row held = desk.attempt().held(key);
+      if (held != null && bytes + size(held) <= bytesMax) {
+        bytes += size(held);
+        found.put(key, held);
+      } else {
         byShard
             .computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>())
             .add(Span.point(key));
@@ -475,6 +485,9 @@ final class ReadTask {
     rows.rows().forEach(row -> found.put(row.key(), row));
     desk.attempt().joined().add(rows.joined(), desk.attempt().readAt());
     boolean keys = piece.limit() == 0;
+    if (desk.routing().keepsRows() && (keys || rows.rows().size() <= SCANNED_ROWS_KEPT_MAX)) {
+      desk.attempt().rows().read(rows.rows(), desk.attempt().readAt());
+    }
     if (!rows.rest().isEmpty() && keys) {
       // As much as fits into one answer; the shard has the rest as well.
       unsent.add(new Piece(piece.shard(), rows.rest(), 0, false));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -35,22 +36,34 @@ final class Refresher {
 
   /// Refreshes for a commit: what is written checks itself, and the other locks are verified.
   void refresh(Turn turn, long upTo, Refreshed then) {
-    refresh(turn, upTo, () -> desk.attempt().commitChecks(desk.routing(), upTo), then);
+    refresh(turn, upTo, () -> desk.attempt().commitChecks(desk.routing(), upTo), Set.of(), then);
   }
 
   /// Verifies that all locks are still held, for a transaction that writes nothing.
   void verifyLocks(Turn turn, Refreshed then) {
     Attempt attempt = desk.attempt();
-    // Nothing has to be unchanged beyond where it was read.
-    refresh(turn, 0, () -> attempt.commitChecks(desk.routing(), 0), then);
+    // Else nothing has to be unchanged beyond where it was read.
+    long upTo = defersLockedRows() ? attempt.readAt() : 0;
+    refresh(turn, upTo, then);
+  }
+
+  /// Returns whether a lock moves the snapshot without validating the rows that are locked already.
+  /// Only a lost lock lets them change, and the commit finds that out.
+  boolean defersLockedRows() {
+    return desk.routing().keepsRows() && desk.attempt().isolation() == Isolation.SERIALIZABLE;
   }
 
   /// @param due asked anew if keys move
+  /// @param skipped the keys that `due` leaves to the commit
   private void refresh(
-      Turn turn, long upTo, Supplier<Map<ShardId, List<Check>>> due, Refreshed then) {
+      Turn turn,
+      long upTo,
+      Supplier<Map<ShardId, List<Check>>> due,
+      Set<Key> skipped,
+      Refreshed then) {
     Map<ShardId, List<Check>> checks = due.get();
     if (checks.isEmpty()) {
-      desk.attempt().reads().refreshed(upTo);
+      desk.attempt().reads().refreshed(upTo, skipped::contains);
       then.unchanged(turn);
       return;
     }
@@ -62,21 +75,39 @@ final class Refresher {
       pieces.put(ofShard.getKey(), split);
       count += split.size();
     }
-    Run run = new Run(upTo, count, then, due);
+    Run run = new Run(upTo, count, then, due, skipped);
     pieces.forEach(
         (shard, split) -> split.forEach(piece -> run.send(turn, shard, piece, List.of())));
   }
 
   /// Moves the snapshot up and goes on; or loses.
-  void advance(Turn turn, long to, Consumer<Turn> then) {
+  ///
+  /// @param byLock whether others may be waiting for a lock that it has just taken
+  void advance(Turn turn, long to, boolean byLock, Consumer<Turn> then) {
+    Attempt attempt = desk.attempt();
+    boolean defers = byLock && defersLockedRows();
+    if (defers && to == attempt.readAt()) {
+      then.accept(turn);
+      return;
+    }
+    Set<Key> skipped = defers ? attempt.reads().protectedBy(attempt.locks()) : Set.of();
     refresh(
         turn,
         to,
-        () -> desk.attempt().reads().checks(desk.routing(), to, _ -> false),
+        () -> attempt.reads().checks(desk.routing(), to, skipped::contains),
+        skipped,
         new Refreshed() {
           @Override
           public void unchanged(Turn next) {
-            desk.attempt().readAt(to);
+            attempt
+                .rows()
+                .advanced(
+                    attempt.readAt(),
+                    to,
+                    key ->
+                        attempt.reads().lockedAt(key) == null
+                            && attempt.reads().since(key) != null);
+            attempt.readAt(to);
             then.accept(next);
           }
 
@@ -91,11 +122,18 @@ final class Refresher {
     private final long upTo;
     private final Refreshed then;
     private final Supplier<Map<ShardId, List<Check>>> due;
+    private final Set<Key> skipped;
     private final long version = desk.routing().version();
     private int open;
     private boolean failed;
 
-    Run(long upTo, int open, Refreshed then, Supplier<Map<ShardId, List<Check>>> due) {
+    Run(
+        long upTo,
+        int open,
+        Refreshed then,
+        Supplier<Map<ShardId, List<Check>>> due,
+        Set<Key> skipped) {
+      this.skipped = skipped;
       this.upTo = upTo;
       this.open = open;
       this.then = then;
@@ -128,7 +166,7 @@ final class Refresher {
         return false;
       }
       desk.calls().cancelStatement();
-      refresh(turn, upTo, due, then);
+      refresh(turn, upTo, due, skipped, then);
       return true;
     }
 
@@ -140,7 +178,7 @@ final class Refresher {
       if (response instanceof Response.Done) {
         open--;
         if (open == 0) {
-          desk.attempt().reads().refreshed(upTo);
+          desk.attempt().reads().refreshed(upTo, skipped::contains);
           then.unchanged(turn);
         }
       } else if (response instanceof Response.Changed changed) {

@@ -43,6 +43,12 @@ public interface Routing {
     return false;
   }
 
+  /// Returns whether transactions keep the rows that they have read or locked, and leave the
+  /// validation of locked rows to their commit. Needs {@link #hasLockModes}.
+  default boolean keepsRows() {
+    return false;
+  }
+
   /// Returns the epoch of the ring by which {@link #shardOf} answers.
   default long ringEpoch() {
     return 0;

@@ -7,7 +7,10 @@ import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a session says to its transaction, one at a time. Any of them may be answered with
@@ -126,6 +129,18 @@ public sealed interface Statement {
       this(keys, mode, policy, false);
     }
   }
+
+  /// Fetches in one round trip what the next statements will read and lock. It changes none of
+  /// their results, and never waits for a lock. Answer: `Done`.
+  record Prefetch(List<Key> reads, Map<Key, LockMode> locks) implements Statement {
+    public Prefetch {
+      reads = List.copyOf(reads);
+      locks = Collections.unmodifiableMap(new LinkedHashMap<>(locks));
+    }
+  }
+
+  /// Releases the prefetched locks that no statement has asked for. Answer: `Done`.
+  record EndPrefetch() implements Statement {}
 
   /// Buffers a write; `value` null deletes. Answer: `Done`.
   ///

@@ -70,6 +70,12 @@ final class Flights {
     turn.add(new Effect.Propose(proposals, changes, at));
   }
 
+  /// Proposes a new version that belongs to no request.
+  void proposeVersion(Turn turn, Change.PutVersion version) {
+    add(new Flight(List.of(version.key()), version.at(), null, (_, _) -> {}), version.at());
+    turn.add(new Effect.Propose(proposals, List.of(version), version.at()));
+  }
+
   /// Treats a commit as in flight while it is validated, so that its timestamp stays valid:
   /// readers, writers and other decisions wait, and nothing at or above `at` is closed.
   ///

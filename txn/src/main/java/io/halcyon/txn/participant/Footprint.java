@@ -17,6 +17,7 @@ final class Footprint {
     return switch (request) {
       case Request.Lock lock -> lock.keys();
       case Request.Apply apply -> apply.keys();
+      case Request.NextValues next -> List.of(next.txn().anchor());
       case Request.Resolve resolve -> resolve.keys();
       default -> Lists.map(writesOf(request), Write::key);
     };
@@ -37,6 +38,7 @@ final class Footprint {
       case Request.Prepare prepare -> prepare.txn();
       case Request.CommitOnePhase commit -> commit.txn();
       case Request.Apply apply -> apply.txn();
+      case Request.NextValues next -> next.txn();
       case Request.Commit commit -> commit.txn();
       case Request.Push push -> push.target();
       case Request.Abort abort -> abort.txn();

@@ -67,6 +67,7 @@ public final class Participant {
   private final Anchor anchor;
   private final Reader reader;
   private final Writer writer;
+  private final SequenceAllocator sequences;
   private final Resolver resolver;
   private final Validator validator;
   private final IntentPager pager;
@@ -98,6 +99,7 @@ public final class Participant {
     this.pager = new IntentPager(scene, resolver);
     this.reader = new Reader(scene, resolver, validator, locator);
     this.writer = new Writer(scene, anchor, reader, validator, this::unlocked);
+    this.sequences = new SequenceAllocator(scene, anchor, writer, this::unlocked);
   }
 
   /// Takes one input and returns what must be done.
@@ -147,6 +149,11 @@ public final class Participant {
   /// Returns whether a call waits for changes to land, so that none should be put off.
   public boolean awaitsLanding() {
     return parking.awaitsLanding(key -> flights.busy(key) && flights.resolving(key) == null);
+  }
+
+  /// Returns whether a sequence would skip values if the participant ended now.
+  public boolean hasSequenceValues() {
+    return sequences.hasValuesAhead();
   }
 
   /// Returns about how much of the heap its locks take.
@@ -225,9 +232,14 @@ public final class Participant {
     return new Wait.ForPrefetch();
   }
 
+  /// Brings the stored state of the keys that a request locks up to date.
+  private Wait clearFor(Turn turn, Request request) {
+    Wait wait = resolver.clearFor(turn, request);
+    return wait.settled() ? sequences.writeBackFor(turn, request) : wait;
+  }
+
   private Wait attempt(Turn turn, Call call) {
-    Wait cleared =
-        locker(call.request) == null ? Turn.SETTLED : resolver.clearFor(turn, call.request);
+    Wait cleared = locker(call.request) == null ? Turn.SETTLED : clearFor(turn, call.request);
     if (!cleared.settled()) {
       return cleared;
     }
@@ -238,6 +250,7 @@ public final class Participant {
       case Request.Prepare prepare -> writer.prepare(turn, call, prepare);
       case Request.CommitOnePhase commit -> writer.commit(turn, call, commit);
       case Request.Apply apply -> writer.apply(turn, call, apply);
+      case Request.NextValues next -> sequences.next(turn, call, next);
       case Request.Push push -> anchor.push(turn, call, push);
       case Request.Commit commit -> writer.decide(turn, call, commit);
       case Request.Abort abort -> anchor.abort(turn, call, abort.txn(), abort.cause());
@@ -330,6 +343,7 @@ public final class Participant {
     if (now - expiredMillis >= config.keepPlaceMillis() / 4) {
       expiredMillis = now;
       validator.expire(now);
+      sequences.expire(turn, now - config.heartbeatTimeoutMillis());
       pager.wake();
       unlocked(
           turn,
@@ -397,6 +411,7 @@ public final class Participant {
       case Request.Prepare prepare -> prepare.txn();
       case Request.CommitOnePhase commit -> commit.txn();
       case Request.Apply apply -> apply.txn();
+      case Request.NextValues next -> next.txn();
       case Request.Commit commit -> commit.txn();
       case Request.Read _,
           Request.Refresh _,

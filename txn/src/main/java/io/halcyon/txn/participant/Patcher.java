@@ -9,6 +9,12 @@ public interface Patcher {
   /// Changes nothing.
   @Nullable Value patched(Value stored, Value patch);
 
+  /// Returns what a commit answers about the value that a patch has made, in place of its own
+  /// answer; null for nothing. Such a patch must be on the anchor's shard.
+  default @Nullable Value answer(Value patched, Value patch) {
+    return null;
+  }
+
   /// Returns whether a value may be removed by one who has not seen it.
   default boolean goesAlone(Value stored) {
     return true;

@@ -1,5 +1,6 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.sequence.Progression;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -35,6 +36,7 @@ public sealed interface Request {
       case Push push -> push.above();
       case Commit commit -> commit.at();
       case Apply _,
+          NextValues _,
           Abort _,
           Heartbeat _,
           Resolve _,
@@ -200,6 +202,14 @@ public sealed interface Request {
       keys = List.copyOf(keys);
     }
   }
+
+  /// Advances the sequence that is stored at the anchor of `txn`; needs no coordinator.
+  ///
+  /// Answers: `Rows` with the state before the call, `Waiting`; `Ended` or `TooOld` if it has to be
+  /// asked again as a new request.
+  ///
+  /// @param count 0 only reads the state
+  record NextValues(TxnRef txn, Progression progression, long count) implements Request {}
 
   /// What an `Apply` does; made by the shell, evaluated at the leader (S2).
   interface Operation {

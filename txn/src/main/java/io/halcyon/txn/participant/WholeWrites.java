@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param writes with whole values
 /// @param unmet why they cannot be; null if they can
-record WholeWrites(List<Write> writes, Response.@Nullable WriteConflict unmet) {
+/// @param answer see {@link Patcher#answer}
+record WholeWrites(
+    List<Write> writes, Response.@Nullable WriteConflict unmet, @Nullable Value answer) {
   static WholeWrites of(Scene scene, List<Write> writes, long at) {
     if (!Lists.any(writes, write -> write.kind() != Write.Kind.PUT)) {
-      return new WholeWrites(writes, null);
+      return new WholeWrites(writes, null, null);
     }
     List<Write> whole = new ArrayList<>(writes.size());
+    Value answer = null;
     for (Write write : writes) {
       Version there =
           write.kind() == Write.Kind.PUT ? Version.ABSENT : scene.state().at(write.key(), at);
@@ -27,11 +30,18 @@ record WholeWrites(List<Write> writes, Response.@Nullable WriteConflict unmet) {
       if (made == null) {
         TxnRef by = scene.writers().writer(write.key(), there.timestamp());
         return new WholeWrites(
-            List.of(), new Response.WriteConflict(write.key(), there.timestamp(), by, true));
+            List.of(), new Response.WriteConflict(write.key(), there.timestamp(), by, true), null);
       }
       whole.add(made);
+      if (write.kind() == Write.Kind.PATCH && write.value() != null && made.value() != null) {
+        answer = scene.patcher().answer(made.value(), write.value());
+      }
     }
-    return new WholeWrites(whole, null);
+    return new WholeWrites(whole, null, answer);
+  }
+
+  Value answerOr(Value given) {
+    return answer == null ? given : answer;
   }
 
   private static @Nullable Write over(Write write, @Nullable Value stored, Patcher patcher) {

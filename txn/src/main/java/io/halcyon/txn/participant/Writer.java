@@ -218,6 +218,11 @@ final class Writer {
     if (made.unmet() != null) {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }
+    if (made.answer() != null) {
+      // Only the entry that decides can remember an answer.
+      return turn.reply(
+          call, new Response.WriteConflict(missing.getFirst().key(), 0, null, true), 0);
+    }
     List<Change> changes = new ArrayList<>();
     for (Write write : made.writes()) {
       changes.add(new Change.PutIntent(new Intent(write.key(), txn, at, write.value())));
@@ -258,7 +263,7 @@ final class Writer {
     return null;
   }
 
-  private Wait lockAll(Turn turn, Call call, TxnRef txn, List<Write> writes) {
+  Wait lockAll(Turn turn, Call call, TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
       if (!take(turn, call, txn, write.key(), modeOf(write), true).isEmpty()) {
         return new Wait.ForLock(write.key());
@@ -342,12 +347,11 @@ final class Writer {
 
   /// Returns the least timestamp at which these writes may be; `Long.MAX_VALUE` if the term is
   /// over.
-  private long timestamp(Turn turn, Owner writer, List<Write> writes, long atLeast) {
-    long lowWater = scene.bound().lowWater();
-    if (lowWater == Long.MAX_VALUE) {
-      return Long.MAX_VALUE;
+  long timestamp(Turn turn, Owner writer, List<Write> writes, long atLeast) {
+    long at = leastTimestamp(atLeast == 0 ? turn.hlc() : atLeast);
+    if (at == Long.MAX_VALUE) {
+      return at;
     }
-    long at = Math.max(atLeast == 0 ? turn.hlc() : atLeast, Math.max(lowWater, closed) + 1);
     for (Write write : writes) {
       at = scene.cache().latest(write.key(), writer, at - 1) + 1;
       if (!write.keepsKey()) {
@@ -359,9 +363,17 @@ final class Writer {
     return at;
   }
 
+  /// The same for any key, without regard to its reads and versions.
+  long leastTimestamp(long atLeast) {
+    long lowWater = scene.bound().lowWater();
+    return lowWater == Long.MAX_VALUE
+        ? lowWater
+        : Math.max(atLeast, Math.max(lowWater, closed) + 1);
+  }
+
   /// Answers a call, or lets it wait, if its request is decided, being decided, or too old to be;
   /// null if it is still to be evaluated.
-  private @Nullable Wait ended(Turn turn, Call call, TxnRef txn) {
+  @Nullable Wait ended(Turn turn, Call call, TxnRef txn) {
     RequestId request = txn.id().request();
     Response decided = anchor.decided(txn);
     if (decided != null) {
@@ -435,7 +447,7 @@ final class Writer {
     if (!wait.settled()) {
       return wait;
     }
-    new OnePhaseCommit(call, commit, made.writes(), at).validate(turn);
+    new OnePhaseCommit(call, commit, made, at).validate(turn);
     return Turn.SETTLED;
   }
 
@@ -444,14 +456,16 @@ final class Writer {
     private final Call call;
     private final Request.CommitOnePhase commit;
     private final List<Write> writes;
+    private final Value answer;
     private final long at;
     // 0 unless the validation has outlasted its turn.
     private long reservation;
 
-    OnePhaseCommit(Call call, Request.CommitOnePhase commit, List<Write> writes, long at) {
+    OnePhaseCommit(Call call, Request.CommitOnePhase commit, WholeWrites made, long at) {
       this.call = call;
       this.commit = commit;
-      this.writes = writes;
+      this.writes = made.writes();
+      this.answer = made.answerOr(commit.answer());
       this.at = at;
     }
 
@@ -467,7 +481,7 @@ final class Writer {
     public void unchanged(Turn turn) {
       // The proposal takes the reservation's place, and its waiters.
       scene.flights().land(reservation);
-      propose(turn, call, commit.txn(), writes, commit.answer(), at, List.of());
+      propose(turn, call, commit.txn(), writes, answer, at, List.of());
     }
 
     @Override
@@ -556,7 +570,7 @@ final class Writer {
         call,
         txn,
         made.writes(),
-        commit.answer(),
+        made.answerOr(commit.answer()),
         at,
         List.of(new Change.PutRecord(txn, committed)));
     return Turn.SETTLED;

@@ -140,6 +140,7 @@ public final class FakeCluster implements Routing {
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
   private boolean lockModes;
+  private boolean keepsRows;
   private boolean oneRoundReads;
 
   private record Place(ShardId shard, long call) {}
@@ -303,6 +304,17 @@ public final class FakeCluster implements Routing {
   @Override
   public boolean hasLockModes() {
     return lockModes;
+  }
+
+  /// From now on transactions keep the rows that they have read or locked.
+  public void keepRows() {
+    useLockModes();
+    keepsRows = true;
+  }
+
+  @Override
+  public boolean keepsRows() {
+    return keepsRows;
   }
 
   @Override

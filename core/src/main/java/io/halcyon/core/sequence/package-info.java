@@ -1,0 +1,6 @@
+/// The arithmetic and the stored state of SQL sequences, which routers and shard leaders share.
+/// Start at `Progression`.
+@NullMarked
+package io.halcyon.core.sequence;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package io.halcyon.router.transact;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceState;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnRef;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Asks a leader for values of a sequence, and repeats the request until it is answered. Blocks the
+/// calling thread.
+final class SequenceCall {
+  /// As long as a transaction waits for a shard.
+  private static final Duration WAIT_MAX = Duration.ofMinutes(5);
+
+  /// A request that nobody waits for any more is repeated for no longer.
+  private static final Duration ROUND = Duration.ofMillis(500);
+
+  private final Transactions transactions;
+  private final Key key;
+  private final Progression progression;
+  private final long count;
+  private final long deadlineNanos;
+
+  SequenceCall(Transactions transactions, Key key, Progression progression, long count) {
+    this.transactions = transactions;
+    this.key = key;
+    this.progression = progression;
+    this.count = count;
+    this.deadlineNanos = transactions.nanos() + WAIT_MAX.toNanos();
+  }
+
+  /// Returns the state before the values were taken.
+  SequenceState run() {
+    Request request = newRequest();
+    while (transactions.nanos() - deadlineNanos < 0) {
+      Response response = ask(request).orElse(null);
+      if (response instanceof Response.Rows rows) {
+        return SequenceState.of(
+            Objects.requireNonNull(rows.rows().getFirst().version().value()).bytes());
+      }
+      if (response instanceof Response.Ended || response instanceof Response.TooOld) {
+        request = newRequest();
+      }
+    }
+    throw new HalcyonException(
+        new Failure.Unavailable(
+            "the shard of a sequence has not answered for " + WAIT_MAX.toSeconds() + " s"));
+  }
+
+  private Request newRequest() {
+    TxnId id = new TxnId(transactions.nextRequest(), Transactions.nextCoordinator(), 0);
+    return new Request.NextValues(new TxnRef(id, key), progression, count);
+  }
+
+  /// Returns nothing if a round has passed without an answer.
+  private Optional<Response> ask(Request request) {
+    CompletableFuture<Optional<Response>> answer = new CompletableFuture<>();
+    long roundEndNanos = transactions.nanos() + ROUND.toNanos();
+    Consumer<Response> observed = transactions.observer(OpenSession.ofThread()).sent(request);
+    ShardCalls.Reply reply =
+        new ShardCalls.Reply() {
+          @Override
+          public void answered(Response response) {
+            observed.accept(response);
+            answer.complete(Optional.of(response));
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            if (AnchorCall.isTransient(failure) && transactions.nanos() - roundEndNanos >= 0) {
+              answer.complete(Optional.empty());
+            } else {
+              // Values that may have been taken are a gap; the caller's outcome is not in doubt.
+              answer.completeExceptionally(
+                  new HalcyonException(
+                      failure instanceof Failure.Ambiguous(String why)
+                          ? new Failure.Unavailable(why)
+                          : failure));
+            }
+          }
+        };
+    new AnchorCall(transactions, key, request, roundEndNanos, reply).send();
+    return OpenSession.awaiting(
+        () -> RunningStatement.during(Phase.WRITE, () -> Asker.await(answer)),
+        () -> answer.completeExceptionally(new HalcyonException(Asker.cancellation())));
+  }
+}

@@ -1,0 +1,109 @@
+package io.halcyon.txn.coordinator;
+
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Value;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The versions that an attempt has read or locked, so that it need not ask for them again
+/// (docs/internals/two-phase-commit.md#held-rows). Bounded: the oldest are dropped.
+final class HeldRows {
+  private static final long BYTES_MAX = 256 << 10;
+  private static final long ENTRY_BYTES = 160;
+
+  /// @param at the version is the key's newest up to this timestamp
+  /// @param mode of the lock under which it was read; null for none
+  record Held(Row row, long at, @Nullable LockMode mode) {
+    /// An absence may be an expiry, whose time is not known.
+    long from() {
+      return row.version().exists() ? row.version().timestamp() : at;
+    }
+
+    boolean isVisibleAt(long snapshot) {
+      return from() <= snapshot && snapshot <= at;
+    }
+
+    boolean covers(LockMode wanted) {
+      return mode != null && mode.covers(wanted);
+    }
+
+    boolean expires() {
+      Value value = row.version().value();
+      return value != null && value.expiresAtMillis() != 0;
+    }
+
+    long bytes() {
+      return ENTRY_BYTES + row.bytes();
+    }
+  }
+
+  private static final class Cache {
+    private final SequencedMap<Key, Held> rows = new LinkedHashMap<>();
+    private long bytes;
+
+    void put(Held held) {
+      remove(held.row.key());
+      if (!held.expires() && held.bytes() <= BYTES_MAX) {
+        rows.put(held.row.key(), held);
+        bytes += held.bytes();
+      }
+      while (bytes > BYTES_MAX) {
+        remove(rows.firstEntry().getKey());
+      }
+    }
+
+    void remove(Key key) {
+      Held removed = rows.remove(key);
+      bytes -= removed == null ? 0 : removed.bytes();
+    }
+  }
+
+  private final Cache read = new Cache();
+  private final Cache locked = new Cache();
+
+  void read(List<Row> rows, long snapshot) {
+    rows.forEach(row -> read.put(new Held(row, snapshot, null)));
+  }
+
+  /// Only for a lock that the commit verifies.
+  void locked(Row row, long at, LockMode mode) {
+    locked.put(new Held(row, at, mode));
+  }
+
+  void unlocked(Key key) {
+    locked.remove(key);
+  }
+
+  /// The snapshot has moved, and some keys are known to be unchanged.
+  void advanced(long from, long to, Predicate<Key> unchanged) {
+    read.rows.replaceAll((key, held) ->
+        held.isVisibleAt(from) && unchanged.test(key)
+            ? new Held(held.row, Math.max(held.at, to), null)
+            : held);
+  }
+
+  /// Returns a key's row in a snapshot; null if it is not known.
+  ///
+  /// @param snapshot 0 for one that is yet to be taken
+  @Nullable Row at(Key key, long snapshot) {
+    Held held = locked.rows.get(key);
+    if (held != null
+        && held.covers(LockMode.SHARED)
+        && (snapshot == 0 || held.from() <= snapshot)) {
+      return held.row;
+    }
+    held = read.rows.get(key);
+    return held != null && snapshot != 0 && held.isVisibleAt(snapshot) ? held.row : null;
+  }
+
+  /// Returns the row that a lock of at least this mode has shown; null if there is none.
+  @Nullable Row under(Key key, LockMode mode) {
+    Held held = locked.rows.get(key);
+    return held != null && held.covers(mode) ? held.row : null;
+  }
+}
