@@ -13,7 +13,9 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -101,6 +103,9 @@ final class Costs implements AutoCloseable {
     private int rows;
     private int entries;
 
+    /// Sequence values carry the timestamp of the log entry that covers them.
+    private final Set<Long> sequenceBounds = new HashSet<>();
+
     @Override
     public synchronized Consumer<Response> sent(Request request) {
       switch (request) {
@@ -117,12 +122,14 @@ final class Costs implements AutoCloseable {
       }
       calls.add(request);
       int round = roundTrips + 1;
-      return response -> answered(round, response);
+      return response -> answered(round, request, response);
     }
 
-    private synchronized void answered(int round, Response response) {
+    private synchronized void answered(int round, Request request, Response response) {
       roundTrips = Math.max(roundTrips, round);
       switch (response) {
+        case Response.Rows served when request instanceof Request.NextValues ->
+            proposals += sequenceBounds.add(served.readAt()) ? 1 : 0;
         case Response.Rows read -> {
           read.rows().forEach(this::count);
           read.joined().forEach(this::count);
