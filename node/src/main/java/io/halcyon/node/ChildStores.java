@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Holds the first store of a split's child from the split entry until the child's replica opens.
 ///
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 ///
 /// Thread-safe; calls block.
 final class ChildStores {
+  private static final Logger log = LoggerFactory.getLogger(ChildStores.class);
   private static final String PARTIAL = "partial-";
 
   private final NodeId self;
@@ -68,6 +71,10 @@ final class ChildStores {
       store.splits().link(partial.resolve("store"));
       DurableFiles.move(partial.resolve("store"), checkpoint(child));
       Files.delete(partial);
+      log.atInfo()
+          .addKeyValue("shard", store.shard())
+          .addKeyValue("child", child)
+          .log("checkpoint of the child written");
     } catch (IOException e) {
       throw new HalcyonException(
           new Failure.Unavailable("the first store of " + child + " cannot be written: " + e), e);

@@ -67,6 +67,7 @@ public final class Purger {
       RecordCopy.pause(Duration.ofNanos(clock.monotonicNanos() - begun));
     }
     RecordCopy.await(leader, purge.finish(tokens, epoch));
+    log.atInfo().addKeyValue("shard", leader.shard()).log("records of the other half purged");
   }
 
   /// Nothing is deleted before a majority of the child's replicas has the data.

@@ -7,10 +7,13 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
 import io.halcyon.rpc.release.Levels;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,13 +68,16 @@ public final class ShardSplits {
     List<Long> vnodes = ring.vnodesOf(parent);
     int child = RingPlans.lastShard(state) + 1;
     long epoch = ring.epoch().value() + 1;
+    // With the same preferred leader, balancing would pause the parent a second time at once.
+    List<ReplicaRecord> replicas = new ArrayList<>(record(state, parent.value()).getReplicasList());
+    Collections.rotate(replicas, -1);
     return state.toBuilder()
         .setRing(Rings.record(ring))
         .setLastShard(child)
         .addShards(
             ShardRecord.newBuilder()
                 .setId(child)
-                .addAllReplicas(record(state, parent.value()).getReplicasList())
+                .addAllReplicas(replicas)
                 .setFounded(true)
                 .setOwnedEpoch(epoch)
                 .setSplitFrom(parent.value())
