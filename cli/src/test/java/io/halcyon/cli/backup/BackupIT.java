@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -163,6 +164,47 @@ class BackupIT {
       assertThat(pairs).hasSize(ACCOUNTS).isEqualTo(pairs(client, "bank/", then));
       assertThat(pairs.values().stream().mapToInt(Integer::parseInt).sum())
           .isEqualTo(ACCOUNTS * BALANCE);
+    }
+  }
+
+  @Test
+  void aSpilledCommitAnIndexBuildAndBackupsGoOnWhileShardsSplit() throws Exception {
+    try (EmbeddedCluster splitting = Halcyon.cluster(1).shards(1).start();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var sql = splitting.client().withTimeout(Duration.ofMinutes(3)).sql();
+      sql.update("CREATE TABLE wide (id int PRIMARY KEY, n int, pad text)");
+      sql.update("INSERT INTO wide SELECT g, 0, repeat('x', 4000) FROM generate_series(1, 3000) g");
+      Path to = directory.resolve("split");
+      List<Runnable> work =
+          List.of(
+              () -> assertThat(sql.update("UPDATE wide SET n = id")).isEqualTo(3000),
+              () -> sql.update("CREATE INDEX ON wide (n)"),
+              () ->
+                  assertThat(halcyon("backup", "create", router(splitting), "--to=" + to).err())
+                      .isEmpty());
+
+      int shard = 1;
+      for (Runnable step : work) {
+        Future<?> running = threads.submit(step);
+        // The first split finds intents in the store.
+        while (shard == 1
+            && !running.isDone()
+            && splitting.admin().cluster().getReplicasList().stream()
+                .allMatch(replica -> replica.getIntents() < 100)) {
+          LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
+        shard = splitting.splitShard(splitting.splitShard(shard));
+        running.get();
+      }
+      Run split = halcyon("admin", "shard", "split", "s1", router(splitting));
+      assertThat(split.out()).as(split.err()).startsWith("s8 added");
+
+      try (EmbeddedCluster other = Halcyon.cluster(1).shards(1).start()) {
+        assertThat(restore(other, to).err()).isEmpty();
+        var restored = other.client().withTimeout(Duration.ofMinutes(3)).sql();
+        assertThat(restored.query("SELECT id FROM wide WHERE n = id")).hasSize(3000);
+        assertThat(restored.query("SELECT n FROM wide WHERE n BETWEEN 1 AND 200")).hasSize(200);
+      }
     }
   }
 
