@@ -3,6 +3,7 @@ package io.halcyon.bench.micro;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
@@ -34,6 +35,12 @@ final class InstantLog implements ReplicatedLog {
       listener.applied(TERM, index, reader);
     }
     return CompletableFuture.completedFuture(new Outcome.Applied(TERM, index));
+  }
+
+  @Override
+  public CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("this log stores nothing"));
   }
 
   @Override

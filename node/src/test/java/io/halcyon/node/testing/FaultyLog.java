@@ -2,6 +2,7 @@ package io.halcyon.node.testing;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import java.util.List;
@@ -12,9 +13,15 @@ final class FaultyLog implements ReplicatedLog {
   private final ReplicatedLog log;
   private boolean losing;
   private boolean behind;
+  private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
 
   FaultyLog(ReplicatedLog log) {
     this.log = log;
+  }
+
+  CompletableFuture<Void> holdStaging() {
+    majority = new CompletableFuture<>();
+    return majority;
   }
 
   void fallBehind() {
@@ -36,6 +43,11 @@ final class FaultyLog implements ReplicatedLog {
     return losing
         ? CompletableFuture.completedFuture(new Outcome.Unknown("lost by the test"))
         : outcome;
+  }
+
+  @Override
+  public CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp) {
+    return log.stage(pairs, timestamp).thenCombine(majority, (staged, _) -> staged);
   }
 
   @Override

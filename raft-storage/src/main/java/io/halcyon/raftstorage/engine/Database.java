@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -117,6 +118,15 @@ final class Database implements AutoCloseable {
 
   ShardId shard() {
     return shard;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /// Returns the options for a family's files outside the store; the caller closes them.
+  Options optionsOf(ColumnFamily family) {
+    return options.of(family);
   }
 
   ServiceGate gate() {

@@ -93,8 +93,8 @@ final class EntryApplier {
         case LOAD -> load();
         case DROP -> drop();
         case PURGE -> purge();
-        case FORGET_BEFORE, SPLIT -> {
-          // The mark is the writer's: see EntryExtremes.
+        case FORGET_BEFORE, SPLIT, INGEST -> {
+          // StoreWriter applies these.
         }
       }
     }

@@ -20,7 +20,7 @@ record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis, int
     entry.rewind();
     while (entry.next()) {
       switch (entry.kind()) {
-        case PUT, LOAD -> timestamp = Math.max(timestamp, entry.timestamp());
+        case PUT, LOAD, INGEST -> timestamp = Math.max(timestamp, entry.timestamp());
         case DELETE -> deletion = Math.max(deletion, entry.timestamp());
         case FORGET_BEFORE -> forgetBefore = Math.max(forgetBefore, entry.forgetBeforeMillis());
         case RECORD_PUT -> {

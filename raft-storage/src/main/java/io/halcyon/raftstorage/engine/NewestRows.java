@@ -1,5 +1,8 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.key.StoredKey;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDB;
 
@@ -15,6 +18,9 @@ import org.rocksdb.RocksDB;
 ///
 /// {@link #get} and {@link #watch} may be called by any thread, the rest by the one that writes.
 final class NewestRows {
+  private static final int GROUPS = 16;
+  private static final int TABLE_PREFIX_BYTES = 1 + Integer.BYTES;
+
   private final Database database;
   private final RowCache cache;
   private final Stretches stretches;
@@ -22,13 +28,14 @@ final class NewestRows {
   /// Odd while a batch is being made and written.
   private final AtomicLong sequence = new AtomicLong();
 
-  private volatile int owner;
+  /// The cache's owner of each group of tables, so that a load invalidates only its own group.
+  private final AtomicIntegerArray owners = new AtomicIntegerArray(GROUPS);
 
   NewestRows(Database database, RowCache cache, Stretches stretches) {
     this.stretches = stretches;
     this.database = database;
     this.cache = cache;
-    this.owner = cache.newOwner();
+    forgetRows();
   }
 
   /// Copies as much of a key's record as fits; returns its whole length, or {@link
@@ -105,8 +112,32 @@ final class NewestRows {
 
   /// Takes note that the batch changes any records, or has not been written after all.
   void forgetAll() {
-    owner = cache.newOwner();
+    forgetRows();
     stretches.forgetAll();
+  }
+
+  /// Takes note that any records from `first` to `last` change.
+  void forgetRange(byte[] first, byte[] last) {
+    int shared = Arrays.mismatch(first, last);
+    if (shared >= (first[0] == StoredKey.SQL ? TABLE_PREFIX_BYTES : 1)) {
+      owners.set(group(first, 0, first.length), cache.newOwner());
+    } else {
+      forgetRows();
+    }
+    stretches.changing(first, last);
+  }
+
+  private void forgetRows() {
+    int owner = cache.newOwner();
+    for (int group = 0; group < GROUPS; group++) {
+      owners.set(group, owner);
+    }
+  }
+
+  private static int group(byte[] key, int offset, int length) {
+    return length >= TABLE_PREFIX_BYTES && key[offset] == StoredKey.SQL
+        ? 1 + Byte.toUnsignedInt(key[offset + TABLE_PREFIX_BYTES - 1]) % (GROUPS - 1)
+        : 0;
   }
 
   void endWrite() {
@@ -114,6 +145,6 @@ final class NewestRows {
   }
 
   private RowRing.Name name(byte[] key, int offset, int length) {
-    return new RowRing.Name(owner, key, offset, length);
+    return new RowRing.Name(owners.get(group(key, offset, length)), key, offset, length);
   }
 }

@@ -34,7 +34,7 @@ final class PrefixMarks {
     entry.rewind();
     while (entry.next()) {
       EffectKind kind = entry.kind();
-      if (kind == EffectKind.LOAD || kind == EffectKind.RECORD_PUT) {
+      if (kind == EffectKind.LOAD || kind == EffectKind.INGEST || kind == EffectKind.RECORD_PUT) {
         general = Math.max(general, greatest);
       } else if ((kind == EffectKind.PUT || kind == EffectKind.DELETE)
           && entry.keyLength() >= PREFIX_BYTES) {

@@ -7,6 +7,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.entry.EntryReader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// **S1**: the position of the last applied entry is in the same batch as the entry's data, and all
 /// column families are flushed atomically; there is no write-ahead log but the Raft log. After a
 /// crash the store is exactly what it was after some applied entry, and replay goes on from there.
+/// {@link SstIngester} has the one exception.
 ///
 /// **Reads** see all that {@link #apply} has returned for, and may see what it is about to return
 /// for; who may read at which timestamp is the caller's matter (C1). A read at a timestamp that no
@@ -113,6 +115,26 @@ public final class ShardStore implements AutoCloseable {
   /// @return whether the effects were applied
   public boolean apply(long term, long index, EntryReader entry) {
     return guarded(() -> writer.apply(term, index, entry));
+  }
+
+  /// Returns whether any key of a load has a current version.
+  public boolean holdsAnyOf(byte[] pairs) {
+    return guarded(() -> SstBuilder.supersedesAny(database, new SortedPairs(pairs)));
+  }
+
+  void writeSst(SortedPairs pairs, long timestamp, Path target) throws IOException {
+    gate.enter();
+    try {
+      SstBuilder.write(database, pairs, timestamp, target);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  /// Merges some small files if the store has many; returns whether to call again.
+  public boolean compactSmallFiles() {
+    return guarded(
+        () -> SmallFileCompaction.step(database, environment.config().openFilesMax() / 2));
   }
 
   /// Notes a log entry without effects; recorded with the next batch or flush.
@@ -470,6 +492,7 @@ public final class ShardStore implements AutoCloseable {
   ///
   /// @param outcomesFromMillis tells, at the end, from when on outcomes are certainly still kept
   public StoreHasher hasher(LongSupplier outcomesFromMillis) {
+    writer.hashing();
     return guarded(() ->
         new StoreHasher(
             database,

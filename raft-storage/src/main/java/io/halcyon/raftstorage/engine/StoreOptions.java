@@ -101,6 +101,10 @@ final class StoreOptions implements AutoCloseable {
     return database;
   }
 
+  Options of(ColumnFamily family) {
+    return new Options(database, Objects.requireNonNull(families.get(family)));
+  }
+
   List<ColumnFamilyDescriptor> descriptors() {
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     families.forEach((family, options) ->

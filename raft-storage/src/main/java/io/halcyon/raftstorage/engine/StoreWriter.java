@@ -6,6 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.Ingestion;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,9 @@ final class StoreWriter {
   private volatile long maxDeletion;
 
   private volatile long forgottenBeforeMillis;
+
+  /// The index at which the store was last hashed.
+  private volatile long hashedIndex;
 
   /// Takes note of what is written to tokens that are to move; null if none are.
   private volatile @Nullable TouchedRecords touched;
@@ -113,10 +117,22 @@ final class StoreWriter {
       AppliedState after =
           before.after(term, index, entry.bound(), entry.closedTs(), extremes.timestamp());
       long mark = Math.max(forgottenBeforeMillis, extremes.forgetBeforeMillis());
+      Ingestion ingestion = Ingestion.of(entry);
+      if (ingestion != null && durable.index() < hashedIndex) {
+        // Otherwise a replay would hash the store again, with this file in it.
+        flush();
+      }
       boolean written = false;
       rows.beginWrite();
       try {
         batch.reset();
+        if (ingestion != null) {
+          maxTimestamp = after.maxTimestamp();
+          prefixes.raise(entry, extremes.timestamp());
+          rows.forgetRange(ingestion.first(), ingestion.last());
+          // A token move learns of records from the batch.
+          SstIngester.apply(database, ingestion.file(), touched == null, batch);
+        }
         applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
         if (mark > forgottenBeforeMillis) {
           batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(mark));
@@ -142,6 +158,11 @@ final class StoreWriter {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Notes that the store is hashed at the applied index.
+  void hashing() {
+    hashedIndex = applied.index();
   }
 
   void skip(long term, long index) {

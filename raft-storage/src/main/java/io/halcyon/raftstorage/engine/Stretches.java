@@ -62,6 +62,21 @@ final class Stretches {
     }
   }
 
+  /// Takes note that any keys from `first` to `last` are about to change.
+  void changing(byte[] first, byte[] last) {
+    for (Watch watch : watches) {
+      if (Arrays.compareUnsigned(watch.start, last) <= 0
+          && Arrays.compareUnsigned(first, watch.end) < 0) {
+        watch.spoil();
+      }
+    }
+    Stretch around = around(first);
+    if (around != null) {
+      cache.remove(around);
+    }
+    kept.subMap(first, true, last, true).values().forEach(cache::remove);
+  }
+
   /// Takes note that any keys are about to change, or that the store is closed.
   void forgetAll() {
     watches.forEach(Watch::spoil);

@@ -27,6 +27,8 @@ public enum EffectKind {
   LOAD(13),
   /// Removes the newest versions of a range of keys that nobody reads any more.
   DROP(14),
+  /// As `LOAD`, but the keys are in a staged SST file.
+  INGEST(15),
   /// Marks the store after this entry as the first state of a new shard.
   SPLIT(20),
   /// Removes the records of some tokens from a key range of one column family.

@@ -110,7 +110,7 @@ public final class EntryReader {
   /// Returns the timestamp of a put, delete or load, packed; 0 for other effects.
   public long timestamp() {
     return switch (kind) {
-      case PUT, DELETE -> (long) EntryWriter.LONG.get(buffer, effect + 3);
+      case PUT, DELETE, INGEST -> (long) EntryWriter.LONG.get(buffer, effect + 3);
       case LOAD -> (long) EntryWriter.LONG.get(buffer, effect + 1);
       case OUTCOME,
           META,
@@ -201,7 +201,8 @@ public final class EntryReader {
           PURGE,
           RECORD_PUT,
           RECORD_REMOVE,
-          DROP ->
+          DROP,
+          INGEST ->
           true;
     };
   }
@@ -221,6 +222,13 @@ public final class EntryReader {
           slices(EntryWriter.RECORD_HEADER, 3);
       case INTENT_REMOVE, TXN_REMOVE, RECORD_REMOVE, SPLIT -> slices(EntryWriter.REMOVE_HEADER, 0);
       case REMEMBER -> slices(EntryWriter.REMEMBER_HEADER, 11);
+      case INGEST -> {
+        slices(EntryWriter.INGEST_HEADER, 11);
+        if (read > 0 || valueLength <= SstFile.ENCODED_BYTES) {
+          throw new MalformedEntryException(
+              "misplaced or short ingestion at byte " + (effect - start));
+        }
+      }
       case FORGET_BEFORE -> {
         need(EntryWriter.FORGET_BYTES);
         place(EntryWriter.FORGET_BYTES, 0, 0);

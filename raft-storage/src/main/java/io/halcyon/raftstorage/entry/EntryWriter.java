@@ -31,6 +31,7 @@ public final class EntryWriter {
   static final int REMEMBER_HEADER = 15;
   static final int FORGET_BYTES = 9;
   static final int LOAD_HEADER = 13;
+  static final int INGEST_HEADER = 15;
 
   /// Longest key of an effect, in bytes.
   public static final int KEY_BYTES_MAX = 0xFFFF;
@@ -204,6 +205,26 @@ public final class EntryWriter {
     LONG.set(buffer, at + 1, ts);
     INT.set(buffer, at + 9, pairs.length);
     System.arraycopy(pairs, 0, buffer, at + LOAD_HEADER, pairs.length);
+  }
+
+  /// Adds an ingestion, which must be the entry's first effect.
+  public void ingest(Ingestion ingestion) {
+    if (count > 0) {
+      throw new IllegalStateException("an ingestion must be the first effect of its entry");
+    }
+    byte[] first = ingestion.first();
+    checkKey(first);
+    checkTimestamp(ingestion.timestamp());
+    int valueLength = SstFile.ENCODED_BYTES + ingestion.last().length;
+    int at = effect(EffectKind.INGEST, INGEST_HEADER + first.length + valueLength);
+    ByteBuffer target = ByteBuffer.wrap(buffer).position(at + 1);
+    target
+        .putShort((short) first.length)
+        .putLong(ingestion.timestamp())
+        .putInt(valueLength)
+        .put(first);
+    ingestion.file().encode(target);
+    target.put(ingestion.last());
   }
 
   /// Removes all keys from `start` to before `end`, of which nobody reads any version any more.

@@ -18,11 +18,14 @@
 /// FORGET_BEFORE:     10 | millis (8)
 /// RECORD_PUT:        11 | key length (2) | value length (4) | family (1) | key | value
 /// RECORD_REMOVE:     12 | key length (2) | family (1) | key
+/// LOAD:              13 | ts (8) | value length (4) | pairs
+/// DROP:              14 | key length (2) | value length (4) | start | end
+/// INGEST:            15 | key length (2) | ts (8) | value length (4) | first key | file (16) | last key
 /// SPLIT:             20 | key length (2) | child shard (4)
 /// PURGE:             21 | key length (2) | length (4) | family (1) | first key | tokens | last key
 /// ```
 ///
-/// The key length of the last two counts the family.
+/// The key length of a record counts its family. Only the first effect may be an `INGEST`.
 ///
 /// Codes are never used again for anything else. A reader that does not know a code refuses the
 /// whole entry: it can not tell how long the effect is, and must not apply half of an entry.

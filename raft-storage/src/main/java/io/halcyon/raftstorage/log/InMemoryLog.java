@@ -6,12 +6,16 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
+import io.halcyon.raftstorage.entry.SstFile;
 import io.halcyon.raftstorage.log.LogStatus.FollowerProgress;
 import io.halcyon.raftstorage.log.LogStatus.Membership;
 import io.halcyon.raftstorage.log.LogStatus.Progress;
 import io.halcyon.raftstorage.log.LogStatus.Role;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -125,10 +129,24 @@ public final class InMemoryLog implements ReplicatedLog {
     return true;
   }
 
-  void append(InMemoryDisk from, long agreed) {
+  void append(InMemoryLog from, long agreed) {
     disk.truncate(agreed);
-    for (long i = agreed + 1; i <= from.lastIndex(); i++) {
-      disk.add(from.entry(i));
+    for (long i = agreed + 1; i <= from.disk.lastIndex(); i++) {
+      InMemoryDisk.Entry entry = from.disk.entry(i);
+      byte[] bytes = entry.bytes();
+      SstFile file = bytes == null ? null : Ingestion.fileOf(ByteBuffer.wrap(bytes));
+      if (file != null) {
+        receive(from, file);
+      }
+      disk.add(entry);
+    }
+  }
+
+  private void receive(InMemoryLog from, SstFile file) {
+    try {
+      home.staged().receive(file, ByteBuffer.wrap(from.home.staged().read(file)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -229,6 +247,16 @@ public final class InMemoryLog implements ReplicatedLog {
     var outcome = new CompletableFuture<Outcome>();
     pending.put(disk.lastIndex(), outcome);
     return outcome;
+  }
+
+  /// Followers get the file together with its entry.
+  @Override
+  public CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp) {
+    try {
+      return CompletableFuture.completedFuture(home.staged().build(store(), pairs, timestamp));
+    } catch (IOException | HalcyonException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   @Override

@@ -188,7 +188,7 @@ public final class InMemoryShard {
       return follower.install(leader) || news;
     }
     if (agreed < from.lastIndex()) {
-      follower.append(from, agreed);
+      follower.append(leader, agreed);
       news = true;
     }
     leader.matched(follower.node(), from.lastIndex());

@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.log;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.Ingestion;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 /// outcome `Applied` means that a majority has the entry on disk and that this replica's store has
 /// applied it.
 ///
-/// Thread-safe. Nothing here blocks, except {@link #close}. Futures complete on a thread of the
-/// log: what depends on them must be short or move to a thread of its own.
+/// Thread-safe. Nothing here blocks, except {@link #stage} and {@link #close}. Futures complete on
+/// a thread of the log: what depends on them must be short or move to a thread of its own.
 public interface ReplicatedLog extends AutoCloseable {
   /// Proposes an entry made by `EntryWriter`. Entries proposed by one thread, one after the other,
   /// are appended in that order; several may be in flight. The array belongs to the log from then
@@ -24,6 +25,13 @@ public interface ReplicatedLog extends AutoCloseable {
   ///
   /// @return the outcome, never an exception
   CompletableFuture<Outcome> propose(byte[] entry);
+
+  /// Builds an SST file of a load, which blocks, and copies it to the followers; only the leader
+  /// can. A file that no entry names within two minutes is deleted.
+  ///
+  /// @param pairs at least one, in the layout of `PairWriter`
+  /// @return the effect to propose, once a majority has the file on disk; else an exception
+  CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp);
 
   /// What became of a proposal.
   sealed interface Outcome {

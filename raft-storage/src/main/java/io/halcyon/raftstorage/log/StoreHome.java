@@ -7,6 +7,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// DIR.fetching   a checkpoint that is not whole yet: the next attempt goes on with it
 /// DIR.ready      a verified checkpoint that is to replace the store
 /// DIR.retired    the store that was replaced: deleted at the next occasion
+/// DIR.staged     the files that log entries ingest
 /// ```
 ///
 /// {@link #store} may be called by any thread; the other methods by one thread at a time, except
@@ -47,6 +49,7 @@ public final class StoreHome implements AutoCloseable {
   private final Path ready;
   private final Path retired;
   private final StorageEnvironment environment;
+  private final StagedFiles staged;
   private volatile @Nullable ShardStore store;
   private final ReentrantLock receiving = new ReentrantLock();
 
@@ -71,13 +74,15 @@ public final class StoreHome implements AutoCloseable {
     boolean confirm(AppliedPosition checkpoint) throws IOException;
   }
 
-  private StoreHome(ShardId shard, Path directory, StorageEnvironment environment) {
+  private StoreHome(ShardId shard, Path directory, StorageEnvironment environment)
+      throws IOException {
     this.shard = shard;
     this.directory = directory.toAbsolutePath();
     this.environment = environment;
     this.fetching = sibling(FETCHING);
     this.ready = sibling(READY);
     this.retired = sibling(RETIRED);
+    this.staged = StagedFiles.open(shard, this.directory);
   }
 
   /// Opens the store in `directory`, after finishing an install that a crash interrupted.
@@ -105,6 +110,10 @@ public final class StoreHome implements AutoCloseable {
       throw new HalcyonException(new Failure.Unavailable("the store of " + shard + " is not open"));
     }
     return current;
+  }
+
+  public StagedFiles staged() {
+    return staged;
   }
 
   /// Returns why the store serves nothing any more, or null while it does.
@@ -263,6 +272,7 @@ public final class StoreHome implements AutoCloseable {
     }
     receiving.lock();
     try {
+      staged.close();
       closeStore();
     } finally {
       receiving.unlock();
@@ -285,7 +295,7 @@ public final class StoreHome implements AutoCloseable {
 
   /// Deletes what lies beside a store that is not open: the next one there would install it.
   public static void deleteCheckpoints(Path store) throws IOException {
-    for (String suffix : List.of(FETCHING, READY, RETIRED)) {
+    for (String suffix : List.of(FETCHING, READY, RETIRED, StagedFiles.SUFFIX)) {
       deleteTree(store.resolveSibling(store.getFileName() + suffix));
     }
   }

@@ -4,12 +4,17 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.FileRetention;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.entry.Ingestion;
+import io.halcyon.raftstorage.entry.SstFile;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
+import io.halcyon.raftstorage.ratis.rpc.FileReplication;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +57,41 @@ final class RatisLog implements ReplicatedLog {
     if (entry.length > host.config().entryBytesMax() - RatisHost.ENTRY_OVERHEAD_BYTES) {
       return rejected(new Failure.Invalid("an entry of " + entry.length + " bytes is too large"));
     }
-    return append(entry, new EntryReader(entry, 0, entry.length).evaluatedTerm());
+    long term = new EntryReader(entry, 0, entry.length).evaluatedTerm();
+    SstFile file = Ingestion.fileOf(ByteBuffer.wrap(entry));
+    return file == null ? append(entry, term) : appendIngestion(entry, term, file);
+  }
+
+  private CompletableFuture<Outcome> appendIngestion(byte[] entry, long term, SstFile file) {
+    FileRetention retention = machine.staged().retention();
+    if (!retention.pin(file)) {
+      return rejected(new Failure.Unavailable("the entry's file is not staged at the leader"));
+    }
+    return append(entry, term)
+        .whenComplete((outcome, _) -> {
+          if (outcome instanceof Outcome.Applied applied) {
+            var _ = retention.claim(file, applied.index());
+          } else {
+            retention.claimAnywhere(file);
+          }
+        });
+  }
+
+  @Override
+  public CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp) {
+    try {
+      Ingestion built = machine.staged().build(store(), pairs, timestamp);
+      if (built.file().bytes() > host.config().entryBytesMax()) {
+        // The transport is only known to carry messages as large as an entry.
+        return CompletableFuture.failedFuture(
+            new IOException(built.file() + " exceeds node.raft.entry-bytes-max"));
+      }
+      return FileReplication.of(host.server())
+          .copyToMajority(division, built.file())
+          .thenApply(_ -> built);
+    } catch (IOException | HalcyonException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /// Appends an entry that every replica skips, if this one leads and has committed its whole log.

@@ -8,6 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
@@ -38,6 +39,8 @@ final class ReplicaTasks {
   private final Runnable fetched;
   private final LogRetention retention;
   private final IdleLog idle;
+  private final StagedFileCleanup cleanup;
+  private final AtomicBoolean compacting = new AtomicBoolean();
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean syncing = new AtomicBoolean();
 
@@ -49,6 +52,7 @@ final class ReplicaTasks {
       RaftConfig config, HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
     this.retention = LogRetention.of(config);
     this.idle = new IdleLog(config);
+    this.cleanup = new StagedFileCleanup(config);
     this.threads = threads;
     this.checkpoints = checkpoints;
     this.fetched = fetched;
@@ -86,16 +90,25 @@ final class ReplicaTasks {
     try {
       ShardStore store = home.store();
       long applied = store.appliedIndex();
-      if (applied == trimmedAt) {
+      StagedFiles staged = home.staged();
+      boolean hasFiles = !staged.retention().isEmpty();
+      if (applied == trimmedAt && !hasFiles) {
         return;
       }
       home.discardUnneeded();
       Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-      List<LogRetention.Segment> closed = LogSegments.closed(files);
+      if (hasFiles) {
+        cleanup.run(division, staged, files);
+        compactSmallFiles(home);
+      }
+      List<LogRetention.Segment> closed =
+          StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
       // With as much log as the store has, a fetch ends if it is faster than clients write.
       long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());
       long needed = LogInspection.neededIndex(division);
-      idle.observe(LogSegments.open(files), SystemClock.INSTANCE.monotonicNanos());
+      idle.observe(
+          StagedFileCleanup.withFiles(LogSegments.open(files), staged),
+          SystemClock.INSTANCE.monotonicNanos());
       long last =
           Math.max(
               retention.purgeable(closed, applied, needed, worth),
@@ -127,6 +140,27 @@ final class ReplicaTasks {
           .log("log could not be purged");
     } finally {
       flushing.set(false);
+    }
+  }
+
+  private void compactSmallFiles(StoreHome home) {
+    if (compacting.compareAndSet(false, true)) {
+      background().execute(() -> compactNow(home));
+    }
+  }
+
+  private void compactNow(StoreHome home) {
+    try {
+      boolean more = true;
+      while (more) {
+        more = home.store().compactSmallFiles();
+      }
+    } catch (HalcyonException e) {
+      log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
+          .addKeyValue("why", e.toString())
+          .log("small files could not be compacted");
+    } finally {
+      compacting.set(false);
     }
   }
 

@@ -6,12 +6,14 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ScrubPace;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.rpc.Candidacy;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
+import io.halcyon.raftstorage.ratis.rpc.StagedFileOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -52,7 +54,8 @@ import org.slf4j.LoggerFactory;
 /// example after a long pause of the process.
 ///
 /// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
-final class ShardStateMachine extends BaseStateMachine implements LogReadListener, Candidacy {
+final class ShardStateMachine extends BaseStateMachine
+    implements LogReadListener, Candidacy, StagedFileOwner {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
 
   private final ShardId shard;
@@ -130,6 +133,16 @@ final class ShardStateMachine extends BaseStateMachine implements LogReadListene
 
   StoreHome home() {
     return home;
+  }
+
+  @Override
+  public StagedFiles staged() {
+    return home.staged();
+  }
+
+  @Override
+  public void stagedFileDamaged(Failure.Corrupted damage) {
+    failAndClose(damage);
   }
 
   private boolean leads(long term) {

@@ -206,7 +206,7 @@ final class RatisNodes implements AutoCloseable {
     host(node).createLog(shard);
   }
 
-  private Path store(NodeId node, ShardId shard, String suffix) {
+  Path store(NodeId node, ShardId shard, String suffix) {
     return nodeDirectory(node).resolve("store" + shard + suffix);
   }
 
@@ -214,8 +214,13 @@ final class RatisNodes implements AutoCloseable {
   CrashImage image(NodeId node, ShardId shard) {
     var division = Objects.requireNonNull(host(node).division(shard));
     Path log = division.getRaftStorage().getStorageDir().getRoot().toPath();
-    var stores = Stream.of("", ".fetching", ".ready", ".retired").map(s -> store(node, shard, s));
+    var stores =
+        Stream.of("", ".fetching", ".ready", ".retired", ".staged").map(s -> store(node, shard, s));
     return CrashImage.of(Stream.concat(Stream.of(log), stores).toList());
+  }
+
+  PeerTransport transport(NodeId node) {
+    return Objects.requireNonNull(transports.get(node));
   }
 
   /// Cuts some nodes off from the others, and mends all other links.

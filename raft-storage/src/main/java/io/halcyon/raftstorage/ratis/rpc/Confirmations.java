@@ -86,6 +86,7 @@ final class Confirmations {
     if (request.getEntriesCount() == 0) {
       return server.appendEntriesAsync(request);
     }
+    FileReplication.claimFiles(division, request.getEntriesList());
     RaftLog log = division.getRaftLog();
     TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
     TermIndex before = log.getLastEntryTermIndex();

@@ -63,6 +63,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
       Collections.synchronizedMap(new WeakHashMap<>());
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RaftInbound inbound;
+  private final FileReplication files;
   private final Succession succession;
   private final ConnectionWatcher watcher =
       new ConnectionWatcher() {
@@ -97,7 +98,8 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
             RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
                 .toLong(TimeUnit.MILLISECONDS));
     counters.arrivals.begin(transport.clock().monotonicNanos());
-    this.inbound = new RaftInbound(server, blocking, counters, transport.clock());
+    this.files = new FileReplication(server, transport, requestTimeout);
+    this.inbound = new RaftInbound(server, blocking, counters, transport.clock(), files);
     this.succession = new Succession(server, this);
   }
 
@@ -107,6 +109,10 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
   RaftRpcCounters counters() {
     return counters;
+  }
+
+  FileReplication files() {
+    return files;
   }
 
   RaftInbound inbound() {

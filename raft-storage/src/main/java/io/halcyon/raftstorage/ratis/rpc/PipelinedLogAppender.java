@@ -63,6 +63,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final FollowerLoop loop;
   private final SnapshotNotice snapshotNotice;
   private final OldEntries oldEntries;
+  private final FileSender files;
   private final AppendWindow window;
   private final FollowerPaces paces;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
@@ -88,6 +89,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     this.window = new AppendWindow(rpc.config());
     this.paces = rpc.paces(leader);
     this.oldEntries = new OldEntries(server.getRaftLog(), rpc.blocking(), this::schedule);
+    this.files = new FileSender(server, this.follower, rpc.files(), this::schedule);
     this.snapshotNotice = new SnapshotNotice(this, rpc);
   }
 
@@ -99,6 +101,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   public void start() {
     if (state.compareAndSet(State.NEW, State.RUNNING)) {
       loop.add(this);
+      rpc.files().add(files);
       schedule();
     }
   }
@@ -116,6 +119,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   public CompletableFuture<LifeCycle.State> stopAsync() {
     state.set(State.CLOSED);
     loop.remove(this);
+    rpc.files().remove(files);
     paces.lost(follower);
     return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
   }
@@ -273,7 +277,8 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   private boolean sendEntries() throws RaftLogIOException {
-    AppendEntriesRequestProto request = nextAppend();
+    AppendEntriesRequestProto request =
+        files.holdsBack(pause) ? null : upToMissingFile(nextAppend());
     if (request == null) {
       return false;
     }
@@ -286,6 +291,27 @@ final class PipelinedLogAppender extends LogAppenderBase {
     appendedInRound = true;
     send(inRound ? request.toBuilder().setLeaderCommit(roundCommit).build() : request);
     return count > 0;
+  }
+
+  /// Ends an append before the first entry whose file the follower lacks; null if none is left.
+  private @Nullable AppendEntriesRequestProto upToMissingFile(
+      @Nullable AppendEntriesRequestProto request) {
+    if (request == null) {
+      return null;
+    }
+    int count = files.sendable(request.getEntriesList());
+    if (count == request.getEntriesCount()) {
+      return request;
+    }
+    paces.lost(follower);
+    return count == 0
+        ? null
+        : getLeaderState()
+            .newAppendEntriesRequestProto(
+                getFollower(),
+                request.getEntriesList().subList(0, count),
+                request.hasPreviousLog() ? TermIndex.valueOf(request.getPreviousLog()) : null,
+                callId.getAndIncrement());
   }
 
   /// Returns null if there is nothing to send at the moment.

@@ -6,7 +6,8 @@ enum RaftCall {
   VOTE(2),
   START_ELECTION(3),
   READ_INDEX(4),
-  SNAPSHOT(5);
+  SNAPSHOT(5),
+  STAGE(6);
 
   final int service;
 

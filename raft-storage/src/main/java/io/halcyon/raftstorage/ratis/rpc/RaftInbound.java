@@ -54,13 +54,19 @@ final class RaftInbound {
     CompletableFuture<? extends MessageLite> handle(Q request) throws IOException;
   }
 
-  RaftInbound(RaftServer server, Executor blocking, RaftRpcCounters counters, PhysicalClock clock) {
+  RaftInbound(
+      RaftServer server,
+      Executor blocking,
+      RaftRpcCounters counters,
+      PhysicalClock clock,
+      FileReplication files) {
     this.clock = clock;
     this.server = server;
     this.blocking = blocking;
     this.counters = counters;
     services.put(RaftCall.APPEND, this::append);
     services.put(RaftCall.SNAPSHOT, this::snapshot);
+    services.put(RaftCall.STAGE, files::receive);
     services.put(
         RaftCall.VOTE,
         elsewhere(

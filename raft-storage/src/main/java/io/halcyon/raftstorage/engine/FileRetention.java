@@ -1,0 +1,113 @@
+package io.halcyon.raftstorage.engine;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.raftstorage.entry.SstFile;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/// Decides how long a replica keeps each staged file: as long as its log may have an entry that
+/// names the file (S3), and for a grace period if none has come. Does no I/O. Thread-safe.
+public final class FileRetention {
+  /// An unclaimed file survives so many sweeps, which come about once a second.
+  public static final int GRACE_SWEEPS = 120;
+
+  private enum Use {
+    UNCLAIMED,
+    /// The leader is appending its entry.
+    PROPOSED,
+    /// Its entry may be anywhere in the log.
+    UNLOCATED,
+    /// Its entry, if any, is at or below the claim's index.
+    LOCATED
+  }
+
+  private static final class Claim {
+    private Use use = Use.UNCLAIMED;
+    private long index;
+    private int sweeps;
+  }
+
+  @GuardedBy("this")
+  private final Map<SstFile, Claim> claims = new LinkedHashMap<>();
+
+  /// Notes a file that has become durable, or restarts its grace period.
+  public synchronized void staged(SstFile file) {
+    claims.computeIfAbsent(file, _ -> new Claim()).sweeps = 0;
+  }
+
+  public synchronized boolean contains(SstFile file) {
+    return claims.containsKey(file);
+  }
+
+  /// Keeps a file for the entry at `index`; returns false if the file is not here.
+  public synchronized boolean claim(SstFile file, long index) {
+    return set(file, Use.LOCATED, index);
+  }
+
+  /// Keeps a file until {@link #claim} or {@link #claimAnywhere}; returns false if it is not here.
+  public synchronized boolean pin(SstFile file) {
+    return set(file, Use.PROPOSED, 0);
+  }
+
+  /// Keeps a file for an entry that may be anywhere in the present log, as after a restart.
+  public synchronized void claimAnywhere(SstFile file) {
+    var _ = set(file, Use.UNLOCATED, 0);
+  }
+
+  @GuardedBy("this")
+  private boolean set(SstFile file, Use use, long index) {
+    Claim claim = claims.get(file);
+    if (claim != null) {
+      claim.use = use;
+      claim.index = Math.max(claim.index, index);
+    }
+    return claim != null;
+  }
+
+  /// Forgets and returns the files that can be deleted.
+  ///
+  /// @param firstIndex entries before it are purged for good
+  /// @param lastIndex reads where the log ends
+  public List<SstFile> sweep(long firstIndex, LongSupplier lastIndex) {
+    // The log's end is read after the files are chosen, and outside the monitor.
+    for (SstFile file : select(claim -> claim.use == Use.UNLOCATED)) {
+      var _ = claim(file, lastIndex.getAsLong());
+    }
+    synchronized (this) {
+      claims.values().forEach(claim -> claim.sweeps++);
+      List<SstFile> released =
+          select(claim ->
+              switch (claim.use) {
+                case UNCLAIMED -> claim.sweeps > GRACE_SWEEPS;
+                case PROPOSED, UNLOCATED -> false;
+                case LOCATED -> claim.index < firstIndex;
+              });
+      for (SstFile file : released) {
+        claims.remove(file);
+      }
+      return released;
+    }
+  }
+
+  /// Returns the size of the files that are kept for the entries from `first` to `last`.
+  public long bytesOf(long first, long last) {
+    return select(claim -> claim.use == Use.LOCATED && claim.index >= first && claim.index <= last)
+        .stream()
+        .mapToLong(SstFile::bytes)
+        .sum();
+  }
+
+  public synchronized boolean isEmpty() {
+    return claims.isEmpty();
+  }
+
+  private synchronized List<SstFile> select(Predicate<Claim> which) {
+    return claims.entrySet().stream()
+        .filter(each -> which.test(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,12 @@
+package io.halcyon.raftstorage.ratis.rpc;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.raftstorage.engine.StagedFiles;
+
+/// Implemented by a state machine whose entries may ingest staged files.
+public interface StagedFileOwner {
+  StagedFiles staged();
+
+  /// A file that the log names is missing or damaged. Must not block.
+  void stagedFileDamaged(Failure.Corrupted damage);
+}
