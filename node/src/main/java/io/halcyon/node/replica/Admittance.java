@@ -52,7 +52,7 @@ final class Admittance {
         return refused;
       }
     }
-    if (command instanceof Command.Load load) {
+    if (command instanceof Command.Load load && !load.visible()) {
       Failure refused = denial(load.pairs());
       if (refused != null) {
         return refused;

@@ -102,12 +102,16 @@ sealed interface Command {
     }
   }
 
-  /// Writes keys that have no version, and of which nobody but the sender knows.
+  /// Writes the keys of a bulk load.
   ///
   /// @param pairs keys and values, in the layout of {@link PairWriter}
-  /// @param keys the first one, which stands for them all where writers wait for each other
+  /// @param keys all if it is visible, else the first, which stands for them all
   /// @param notAfter the greatest timestamp at which it may be written
-  record Load(RequestId id, byte[] pairs, List<byte[]> keys, long notAfter) implements Command {
+  /// @param ingest whether to replicate it as an SST file
+  /// @param visible false if the keys have no version and only the sender knows of them
+  record Load(
+      RequestId id, byte[] pairs, List<byte[]> keys, long notAfter, boolean ingest, boolean visible)
+      implements Command {
     @Override
     public boolean reads() {
       return false;
@@ -289,17 +293,22 @@ sealed interface Command {
     byte[] pairs = request.getPairs().toByteArray();
     PairReader reader = new PairReader(pairs);
     try {
-      byte[] first = reader.next() ? reader.key() : null;
-      if (first == null) {
-        throw invalid("the request names no key");
-      }
-      checkValue(reader.valueLength());
+      List<byte[]> keys = new ArrayList<>();
       while (reader.next()) {
         checkValue(reader.valueLength());
+        if (keys.isEmpty() || request.getVisible()) {
+          keys.add(reader.key());
+        }
       }
+      checkParts(keys.size());
       long notAfter = request.getNotAfter() == 0 ? Long.MAX_VALUE : request.getNotAfter();
       return new Load(
-          id(request.hasRequestId(), request.getRequestId()), pairs, List.of(first), notAfter);
+          id(request.hasRequestId(), request.getRequestId()),
+          pairs,
+          keys,
+          notAfter,
+          request.getIngest(),
+          request.getVisible());
     } catch (MalformedFrameException e) {
       throw invalid("malformed pairs: " + e.getMessage());
     }

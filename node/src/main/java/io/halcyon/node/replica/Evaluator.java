@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.v1.BatchResponse;
 import io.halcyon.proto.v1.Compare;
@@ -129,7 +130,15 @@ final class Evaluator {
           new byte[0],
           new Failure.DeadlineExceeded("the bulk load arrived after its sender's lease expired"));
     }
-    sink.load(load.pairs(), timestamp);
+    if (load.visible()) {
+      Scratch scratch = new Scratch(timestamp);
+      for (PairReader pair = new PairReader(load.pairs()); pair.next(); ) {
+        scratch.add(new Effect(pair.key(), 0, pair.value()));
+      }
+      scratch.commit();
+    } else {
+      sink.load(load.pairs(), timestamp);
+    }
     return written(timestamp);
   }
 

@@ -72,6 +72,7 @@ final class ParticipantHost {
   // One of these goes into an entry, so that short proposals do not queue behind them all.
   private final Deque<Effect.Propose> large = new ArrayDeque<>();
   private final Housekeeping housekeeping;
+  private final StagedLoads loads;
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents;
   private long lastCall;
@@ -104,6 +105,7 @@ final class ParticipantHost {
     this.ownership = replica.ownership();
 
     this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
+    this.loads = new StagedLoads(replica);
     this.participants = participantConfig(config);
     // Writes that were acknowledged took their timestamps from this clock, too.
     long mark = serving.clock().now();
@@ -199,6 +201,9 @@ final class ParticipantHost {
   private void ask(HostedCall call, Request request, long untilMillis) {
     lastCall++;
     calls.put(lastCall, call);
+    if (loads.asked(lastCall, call)) {
+      usedNanos = serving.nowNanos();
+    }
     step(new Input.Asked(lastCall, request, untilMillis));
   }
 
@@ -283,6 +288,7 @@ final class ParticipantHost {
     switch (effect) {
       case Effect.Propose propose -> propose(propose);
       case Effect.Reply reply -> {
+        loads.answered(reply.call());
         HostedCall call = calls.remove(reply.call());
         if (call != null) {
           answers.answer(call, reply.response(), reply.shown());
@@ -308,6 +314,7 @@ final class ParticipantHost {
   }
 
   private void fail(long call, Failure failure) {
+    loads.answered(call);
     HostedCall waiting = calls.remove(call);
     if (waiting != null) {
       HostedAnswers.fail(waiting, failure);
@@ -320,6 +327,9 @@ final class ParticipantHost {
       return;
     }
     inFlight.add(propose.proposal());
+    if (loads.hold(propose)) {
+      return;
+    }
     if (propose.changes().size() >= LARGE_CHANGES) {
       large.add(propose);
       return;
@@ -366,31 +376,33 @@ final class ParticipantHost {
 
   /// Returns how many proposals somebody waits for.
   int ready() {
-    return ready.size() + large.size();
+    return ready.size() + large.size() + loads.readyCount();
   }
 
   /// Returns whether the next entry is large enough without waiting for more.
   boolean hasLargeProposal() {
-    return !large.isEmpty();
+    return !large.isEmpty() || loads.readyCount() > 0;
   }
 
   /// Moves what is ready into an entry, as far as it fits.
   void fill(EntryWriter writer, InFlightEntry entry) {
+    long latest = 0;
+    Effect.Propose load = loads.begin(writer, large::add);
+    if (load != null) {
+      entry.awaited++;
+      latest = write(load, writer, entry);
+    }
     housekeeping.fill(writer, entry, ready() > 0 || !patient.isEmpty());
     if (!large.isEmpty()
         && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
       ready.add(large.remove());
     }
-    long latest = 0;
     while (!(ready.isEmpty() && patient.isEmpty())
         && (writer.count() == 0 || writer.bytes() < config.entryBytesMax())) {
       boolean awaited = !ready.isEmpty();
       Effect.Propose propose = awaited ? ready.remove() : patient.remove();
       entry.awaited += awaited ? 1 : 0;
-      changes.write(propose.changes(), writer);
-      entry.proposals.add(propose.proposal());
-      proposalsInLog++;
-      latest = Math.max(latest, propose.latest());
+      latest = Math.max(latest, write(propose, writer, entry));
     }
     if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
       // Without a horizon each replica drops outcomes by its own clock, and a long transaction
@@ -400,6 +412,14 @@ final class ParticipantHost {
     if (latest > 0) {
       serving.floor().assigned(replica.shard(), latest);
     }
+  }
+
+  /// Returns the proposal's greatest timestamp.
+  private long write(Effect.Propose propose, EntryWriter writer, InFlightEntry entry) {
+    changes.write(propose.changes(), writer);
+    entry.proposals.add(propose.proposal());
+    proposalsInLog++;
+    return propose.latest();
   }
 
   /// Promises that nothing more is written at or below a timestamp some way behind, and returns the

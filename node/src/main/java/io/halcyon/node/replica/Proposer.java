@@ -39,6 +39,7 @@ final class Proposer {
   // Owned by the turn.
   private final EntryWriter writer = new EntryWriter();
   private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
+  private boolean loadWaits;
   private final Gathering gathering;
   private final WritePrefetches prefetches;
   private final AtomicBoolean alarmed = new AtomicBoolean();
@@ -201,7 +202,7 @@ final class Proposer {
   /// Evaluates single operations; returns whether to go on.
   private boolean plain(LeaderState leader) {
     int inFlight = leader.inFlightCount();
-    boolean wanted = !asked.isEmpty() || replica.mayHoldIntents();
+    boolean wanted = loadWaits || !asked.isEmpty() || replica.mayHoldIntents();
     if (wanted && replica.bound().ready() && !replica.isSystem()) {
       if (inFlight > 0) {
         return false;
@@ -219,7 +220,7 @@ final class Proposer {
     if (inFlight >= config.entriesInFlightMax() || (inFlight == 0 && gathers(queued))) {
       return false;
     }
-    return fill(leader);
+    return fill(leader) || (loadWaits && replica.bound().ready());
   }
 
   private final class HandoverSteps implements Handovers.Evaluating {
@@ -253,6 +254,7 @@ final class Proposer {
 
   private void beginHost(LeaderState leader, LockTable locks) {
     prefetches.keepOnlyOf(null);
+    loadWaits = false;
     host = ParticipantHost.begin(replica, serving, config, leader, locks);
     host.start();
     log.atDebug()
@@ -525,6 +527,11 @@ final class Proposer {
   }
 
   private PlainBatch.Step step(PlainBatch batch, LeaderState leader, PendingWrite write) {
+    if (StagedLoads.applyTo(write.command(), replica)) {
+      // Only the participant lets other writes overtake it.
+      loadWaits = true;
+      return PlainBatch.Step.DEFERRED;
+    }
     PlainBatch.Step step = null;
     try {
       step = batch.step(write);

@@ -30,7 +30,9 @@ public final class ReplicaMetrics {
   private final Timer logSync;
   private final DistributionSummary entryOps;
   private final DistributionSummary entryBytes;
+  private final DistributionSummary ingestedBytes;
   private final Counter shed;
+  private final Counter stagingFailures;
   private final Counter followerReads;
   private final Counter boundRenewals;
   private final Counter floorWaits;
@@ -55,6 +57,12 @@ public final class ReplicaMetrics {
     this.entryBytes =
         DistributionSummary.builder("halcyon.replica.entry.bytes")
             .description("Size of log entries")
+            .baseUnit("bytes")
+            .tags(tags)
+            .register(registry);
+    this.ingestedBytes =
+        DistributionSummary.builder("halcyon.replica.ingested.bytes")
+            .description("Size of the SST files that the leader proposed for ingestion")
             .baseUnit("bytes")
             .tags(tags)
             .register(registry);
@@ -86,6 +94,10 @@ public final class ReplicaMetrics {
               .register(registry));
     }
     this.shed = counter("halcyon.replica.writes.shed", "Writes refused because the queue was full");
+    this.stagingFailures =
+        counter(
+            "halcyon.replica.staging.failures",
+            "Bulk-load batches whose SST file could not be staged");
     this.followerReads =
         counter("halcyon.replica.reads.follower", "Reads served at a closed timestamp");
     this.boundRenewals =
@@ -109,6 +121,14 @@ public final class ReplicaMetrics {
   void proposed(int ops, int bytes) {
     entryOps.record(ops);
     entryBytes.record(bytes);
+  }
+
+  void ingested(int bytes) {
+    ingestedBytes.record(bytes);
+  }
+
+  void stagingFailed() {
+    stagingFailures.increment();
   }
 
   void shed() {

@@ -60,7 +60,7 @@ final class LiveChanges {
     forgetUpTo(Long.MAX_VALUE);
   }
 
-  private synchronized void forgetUpTo(long timestamp) {
+  synchronized void forgetUpTo(long timestamp) {
     from = Math.max(from, timestamp);
     for (LiveChange dropped : queue) {
       from = Math.max(from, dropped.change.timestamp());

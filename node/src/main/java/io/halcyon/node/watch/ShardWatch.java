@@ -112,6 +112,14 @@ public final class ShardWatch {
     lastApplied = Math.max(lastApplied, change.change.timestamp());
   }
 
+  /// Keys from `first` to `last` were loaded; they are read from the store.
+  void loaded(byte[] first, byte[] last, long timestamp) {
+    if (watched.overlap(first, last)) {
+      live.forgetUpTo(timestamp);
+      lastApplied = Math.max(lastApplied, timestamp);
+    }
+  }
+
   /// All changes of an entry have been {@link #applied}.
   void entryApplied() {
     if (lastApplied > 0) {

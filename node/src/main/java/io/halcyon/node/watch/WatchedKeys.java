@@ -65,6 +65,15 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
         range -> new Span(new Key(range.start), range.end == null ? null : new Key(range.end)));
   }
 
+  /// Returns whether any key from `first` to `last` is watched.
+  boolean overlap(byte[] first, byte[] last) {
+    return Lists.any(
+        ranges,
+        range ->
+            Arrays.compareUnsigned(range.start, last) <= 0
+                && (range.end == null || Arrays.compareUnsigned(first, range.end) < 0));
+  }
+
   boolean contain(byte[] key) {
     for (Range range : ranges) {
       if (range.contains(key)) {

@@ -2,12 +2,15 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.rpc.room.Room;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,10 +84,32 @@ public final class Watches {
     while (entry.next()) {
       if (entry.kind() == EffectKind.PUT || entry.kind() == EffectKind.DELETE) {
         changed(entry, present);
+      } else if (entry.kind() == EffectKind.INGEST) {
+        Ingestion file = Ingestion.at(entry);
+        present.forEach(watch -> watch.loaded(file.first(), file.last(), file.timestamp()));
+      } else if (entry.kind() == EffectKind.LOAD) {
+        loaded(entry, present);
       }
     }
     entry.rewind();
     present.forEach(ShardWatch::entryApplied);
+  }
+
+  private static void loaded(EntryReader entry, List<ShardWatch> watches) {
+    PairReader pair = new PairReader(entry.buffer(), entry.valueOffset(), entry.valueLength());
+    if (!pair.next()) {
+      return;
+    }
+    byte[] first = pair.key();
+    byte[] last = first;
+    while (pair.next()) {
+      byte[] key = pair.key();
+      first = Arrays.compareUnsigned(key, first) < 0 ? key : first;
+      last = Arrays.compareUnsigned(key, last) > 0 ? key : last;
+    }
+    for (ShardWatch watch : watches) {
+      watch.loaded(first, last, entry.timestamp());
+    }
   }
 
   private void changed(EntryReader entry, List<ShardWatch> watches) {

@@ -116,6 +116,23 @@ public final class Requests {
             .build());
   }
 
+  /// Returns a load that asks to be ingested.
+  public static OpRequest ingest(boolean visible, String value, String... keys) {
+    PairWriter pairs = new PairWriter();
+    for (String key : keys) {
+      pairs.add(key(key), bytes(value));
+    }
+    return writeCall(
+        Call.newBuilder()
+            .setShardLoad(
+                ShardLoadRequest.newBuilder()
+                    .setRequestId(proto(id()))
+                    .setPairs(ByteString.copyFrom(pairs.toBytes()))
+                    .setIngest(true)
+                    .setVisible(visible))
+            .build());
+  }
+
   public static OpRequest batch(Write... writes) {
     return writeCall(
         Call.newBuilder()

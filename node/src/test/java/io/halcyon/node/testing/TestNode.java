@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +150,11 @@ public final class TestNode implements AutoCloseable {
   /// From now on the outcomes of proposals are lost, or no more.
   public void loseOutcomes(boolean lose) {
     Objects.requireNonNull(faults).loseOutcomes(lose);
+  }
+
+  /// From now on staging ends only with the returned future.
+  public CompletableFuture<Void> holdStaging() {
+    return Objects.requireNonNull(faults).holdStaging();
   }
 
   /// From now on its log says that much is left to apply.

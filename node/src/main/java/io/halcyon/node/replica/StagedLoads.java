@@ -1,0 +1,146 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.entry.Ingestion;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.txn.participant.Effect;
+import io.halcyon.txn.record.Change;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Holds back the proposals of large loads while their SST files are staged
+/// (docs/internals/ingestion.md).
+///
+/// To the participant such a proposal is in flight: its keys stay locked and its timestamp is not
+/// closed, while other proposals overtake it. A load that cannot be staged goes through the log
+/// unchanged. What is held ends with its participant, so it never crosses a change of leader or of
+/// ownership.
+///
+/// Owned by the proposer's turn.
+final class StagedLoads {
+  private static final Logger log = LoggerFactory.getLogger(StagedLoads.class);
+
+  /// @param ingestion null if the proposal carries the data itself
+  private record Ready(Effect.Propose proposal, @Nullable Ingestion ingestion) {}
+
+  private final Replica replica;
+  private final Map<Long, Command.Load> byCall = new HashMap<>();
+
+  /// Filled by any thread.
+  private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
+
+  StagedLoads(Replica replica) {
+    this.replica = replica;
+  }
+
+  /// Returns whether a command is a load to be staged.
+  static boolean applyTo(Command command, Replica replica) {
+    return command instanceof Command.Load load
+        && load.ingest()
+        && !replica.isSystem()
+        && Levels.of(replica.cluster()) >= Levels.SPLITS;
+  }
+
+  /// Notes a call to the participant; returns whether it is a load to be staged.
+  boolean asked(long number, HostedCall call) {
+    if (call instanceof HostedCall.Write hosted
+        && hosted.write().command() instanceof Command.Load load
+        && applyTo(load, replica)) {
+      byCall.put(number, load);
+      return true;
+    }
+    return false;
+  }
+
+  void answered(long number) {
+    if (!byCall.isEmpty()) {
+      byCall.remove(number);
+    }
+  }
+
+  /// Begins to stage a proposal's data; returns false if it is not that of a load to be staged.
+  boolean hold(Effect.Propose proposal) {
+    List<Change> changes = proposal.changes();
+    if (byCall.isEmpty()
+        || !Lists.any(changes, StagedLoads::isData)
+        || !(changes.getLast() instanceof Change.RememberRequest decided)) {
+      return false;
+    }
+    Command.Load load = loadOf(decided.request());
+    if (load == null) {
+      return false;
+    }
+    var _ =
+        CompletableFuture.completedFuture(decided.outcome().at())
+            .thenComposeAsync(at -> stage(proposal, load, at), replica.proposer().readPool())
+            .exceptionally(cause -> {
+              replica.metrics().stagingFailed();
+              log.atInfo()
+                  .addKeyValue("shard", replica.shard())
+                  .addKeyValue("failure", cause.toString())
+                  .log("a load could not be staged; it goes through the log");
+              return new Ready(proposal, null);
+            })
+            .thenAccept(staged -> {
+              ready.add(staged);
+              replica.proposer().kick();
+            });
+    return true;
+  }
+
+  private Command.@Nullable Load loadOf(RequestId request) {
+    return byCall.values().stream()
+        .filter(load -> load.id().equals(request))
+        .findAny()
+        .orElse(null);
+  }
+
+  private CompletableFuture<Ready> stage(
+      Effect.Propose proposal, Command.Load load, long timestamp) {
+    // The keys are in flight, so this stays true until the entry is applied.
+    if (load.visible() && replica.store().holdsAnyOf(load.pairs())) {
+      return CompletableFuture.completedFuture(new Ready(proposal, null));
+    }
+    List<Change> others = proposal.changes().stream().filter(change -> !isData(change)).toList();
+    var withoutData = new Effect.Propose(proposal.proposal(), others, proposal.latest());
+    return replica
+        .log()
+        .stage(load.pairs(), timestamp)
+        .thenApply(ingestion -> new Ready(withoutData, ingestion));
+  }
+
+  private static boolean isData(Change change) {
+    return change instanceof Change.Load || change instanceof Change.PutVersion;
+  }
+
+  int readyCount() {
+    return ready.size();
+  }
+
+  /// Begins an empty entry with the next staged file.
+  ///
+  /// @param unstaged takes the proposals that carry their data themselves
+  /// @return the proposal that must follow in the same entry; null if no file is ready
+  Effect.@Nullable Propose begin(EntryWriter entry, Consumer<Effect.Propose> unstaged) {
+    for (Ready next = ready.poll(); next != null; next = ready.poll()) {
+      Ingestion ingestion = next.ingestion();
+      if (ingestion != null) {
+        entry.ingest(ingestion);
+        replica.metrics().ingested(ingestion.file().bytes());
+        return next.proposal();
+      }
+      unstaged.accept(next.proposal());
+    }
+    return null;
+  }
+}
