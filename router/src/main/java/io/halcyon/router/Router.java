@@ -213,8 +213,8 @@ public final class Router implements AutoCloseable {
     gauges(metrics, transactions);
     ClusterAdmin operators = new ClusterAdmin(view, cluster.nodeAdmin(), clock);
     admin = operators;
-    TransactionStorage storage =
-        new TransactionStorage(transactions, new BulkAccess(dispatcher, clock), watches);
+    BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
+    TransactionStorage storage = new TransactionStorage(transactions, bulk, watches);
     sqlStorage = storage;
     StoredEngine engine =
         engine(
@@ -273,7 +273,7 @@ public final class Router implements AutoCloseable {
             operators,
             sql,
             new Exporter(dispatcher, transactions.oldReads()),
-            new Loader(dispatcher, admission, storage, clock),
+            new Loader(dispatcher, admission, bulk, clock),
             new TableRestores(storage, engine),
             hlc,
             access,

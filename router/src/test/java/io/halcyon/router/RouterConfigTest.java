@@ -41,7 +41,7 @@ class RouterConfigTest {
           audit-access: true
           console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
-          admission: {operations-max: 6, bytes-max: 2000000, retry-after: 7ms}
+          admission: {operations-max: 6, bytes-max: 2000000, retry-after: 7ms, ingest-bytes-max: 0}
           kv:
             deadline-default: 8s
             deadline-max: 9s
@@ -106,7 +106,7 @@ class RouterConfigTest {
                 Duration.ofSeconds(1),
                 new RetryConfig(
                     Duration.ofMillis(2), Duration.ofMillis(3), Duration.ofSeconds(4), 5),
-                new AdmissionConfig(6, 2_000_000, Duration.ofMillis(7)),
+                new AdmissionConfig(6, 2_000_000, Duration.ofMillis(7), 0),
                 new KvConfig(
                     Duration.ofSeconds(8),
                     Duration.ofSeconds(9),
@@ -167,7 +167,7 @@ class RouterConfigTest {
     assertThatThrownBy(
             () -> new RetryConfig(Duration.ZERO, Duration.ofMillis(1), Duration.ofSeconds(1), 1))
         .hasMessageContaining("router.retry.backoff-min");
-    assertThatThrownBy(() -> new AdmissionConfig(0, 1 << 20, Duration.ZERO))
+    assertThatThrownBy(() -> new AdmissionConfig(0, 1 << 20, Duration.ZERO, 0))
         .hasMessageContaining("router.admission.operations-max");
     assertThatThrownBy(() -> new ScanConfig(10, 5, 1 << 20, 1))
         .hasMessageContaining("router.kv.scan.page-items-default");

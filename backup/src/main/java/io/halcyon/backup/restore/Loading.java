@@ -4,21 +4,37 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
+import io.halcyon.core.id.Epoch;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.Ring;
 import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
+import io.halcyon.proto.v1.LoadRing;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
-/// Loads records in batches, a few at a time. Used by one thread.
+/// Loads records in batches, a few at a time. Once the cluster has told its ring, a batch has the
+/// records of one shard, which ingests it as one file. Used by one thread.
 final class Loading implements AutoCloseable {
-  /// A batch is spread over all shards. With one more record it must fit into a message.
-  private static final int BATCH_BYTES = 2 << 20;
+  /// With one more record a batch must fit into a message, and should fit into a file.
+  private static final int BATCH_BYTES = (2 << 20) - (64 << 10);
 
+  /// Of the batches of all shards together.
+  private static final long GATHERED_BYTES_MAX =
+      Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /// Smaller batches are not worth a request for each shard.
+  private static final int SHARD_BATCH_BYTES_MIN = 512 << 10;
+
+  private static final int ANY_SHARD = 0;
   private static final int UNDER_WAY_MAX = 4;
 
   private final BackupConnection connection;
@@ -26,7 +42,11 @@ final class Loading implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("halcyon-restore-", 0).factory());
   private final Deque<Future<LoadResponse>> underWay = new ArrayDeque<>();
-  private final RecordWriter batch = new RecordWriter(BATCH_BYTES + (64 << 10));
+  private final Map<Integer, RecordWriter> batches = new HashMap<>();
+  private LoadRing told = LoadRing.getDefaultInstance();
+  private long ringEpoch;
+  private @Nullable Ring ring;
+  private int batchBytes = BATCH_BYTES;
   private boolean sql;
   private long written;
 
@@ -43,14 +63,44 @@ final class Loading implements AutoCloseable {
       flush();
       sql = record.isSql();
     }
-    boolean filled = wanted.copy(record, batch) && batch.size() >= BATCH_BYTES;
-    if (filled) {
+    if (told.getEpoch() > ringEpoch) {
       flush();
+      adoptRing();
+    }
+    int shard =
+        ring == null
+            ? ANY_SHARD
+            : ring.ownerIdOf(
+                StoredKey.token(record.buffer(), record.keyOffset(), record.keyLength()));
+    RecordWriter batch =
+        batches.computeIfAbsent(shard, _ -> new RecordWriter(batchBytes + (64 << 10)));
+    boolean filled = wanted.copy(record, batch) && batch.size() >= batchBytes;
+    if (filled) {
+      send(batch);
     }
     return filled;
   }
 
+  private void adoptRing() {
+    ringEpoch = told.getEpoch();
+    Ring next =
+        Ring.of(
+            new Epoch(ringEpoch),
+            told.getTokensList().stream().mapToLong(Long::longValue).toArray(),
+            told.getShardsList().stream().mapToInt(Integer::intValue).toArray());
+    long share = Math.min(BATCH_BYTES, GATHERED_BYTES_MAX / next.shards().size());
+    ring = share < SHARD_BATCH_BYTES_MIN ? null : next;
+    batchBytes = ring == null ? BATCH_BYTES : (int) share;
+  }
+
   private void flush() throws InterruptedException {
+    for (RecordWriter batch : batches.values()) {
+      send(batch);
+    }
+    batches.clear();
+  }
+
+  private void send(RecordWriter batch) throws InterruptedException {
     if (batch.count() == 0) {
       return;
     }
@@ -60,6 +110,7 @@ final class Loading implements AutoCloseable {
             .setRecords(
                 UnsafeByteOperations.unsafeWrap(Arrays.copyOf(batch.buffer(), batch.size())))
             .setFirst(sql && full)
+            .setRingEpoch(told.getEpoch())
             .build();
     batch.clear();
     underWay.add(threads.submit(() -> connection.load(request)));
@@ -75,7 +126,9 @@ final class Loading implements AutoCloseable {
   private void settle(int left) throws InterruptedException {
     while (underWay.size() > left) {
       try {
-        written += underWay.remove().get().getWritten();
+        LoadResponse response = underWay.remove().get();
+        written += response.getWritten();
+        told = response.getRing().getEpoch() > told.getEpoch() ? response.getRing() : told;
       } catch (ExecutionException e) {
         switch (e.getCause()) {
           case RuntimeException failed -> throw failed;

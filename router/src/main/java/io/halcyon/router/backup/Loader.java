@@ -8,6 +8,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
@@ -15,13 +16,13 @@ import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.storage.KeyLoad;
-import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,11 +32,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Writes records of a backup: those of each shard in batches of their own, each one log entry.
-/// SQL's keys are taken only under numbers that {@link TableRestores} has given.
+/// Writes records of a backup: those of each shard in batches of their own. SQL's keys are taken
+/// only under numbers that {@link TableRestores} has given.
 ///
 /// Thread-safe. Blocks: for virtual threads.
 public final class Loader {
+  /// A ring with more virtual nodes is not worth sending.
+  private static final int RING_TOKENS_MAX = 1 << 16;
+
   // A batch fits into a log entry, see Command.CALL_BYTES_MAX and PARTS_MAX at the nodes.
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final int BATCH_WRITES_MAX = 5_000;
@@ -45,16 +49,15 @@ public final class Loader {
 
   private final ShardCalls calls;
   private final Admission admission;
-  private final Storage storage;
+  private final BulkAccess bulk;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
 
-  /// @param storage where SQL's keys are
-  public Loader(Dispatcher dispatcher, Admission admission, Storage storage, PhysicalClock clock) {
+  public Loader(Dispatcher dispatcher, Admission admission, BulkAccess bulk, PhysicalClock clock) {
     this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
     this.admission = admission;
-    this.storage = storage;
+    this.bulk = bulk;
     this.clock = clock;
   }
 
@@ -68,7 +71,11 @@ public final class Loader {
     try {
       RecordReader records = new RecordReader(request.getRecords().toByteArray());
       int written = request.getFirst() ? loadFirst(records) : load(records);
-      return LoadResponse.newBuilder().setWritten(written).build();
+      LoadResponse.Builder response = LoadResponse.newBuilder().setWritten(written);
+      if (request.hasRingEpoch() && bulk.ingests()) {
+        addRing(request.getRingEpoch(), response);
+      }
+      return response.build();
     } catch (MalformedRecordsException e) {
       throw new HalcyonException(new Failure.Invalid("malformed records: " + e.getMessage()), e);
     } finally {
@@ -76,10 +83,20 @@ public final class Loader {
     }
   }
 
+  private void addRing(long knownEpoch, LoadResponse.Builder response) {
+    Ring ring = calls.map().ring();
+    if (ring.epoch().value() != knownEpoch && ring.size() <= RING_TOKENS_MAX) {
+      var told = response.getRingBuilder().setEpoch(ring.epoch().value());
+      for (int entry = 0; entry < ring.size(); entry++) {
+        told.addTokens(ring.token(entry)).addShards(ring.shard(entry).value());
+      }
+    }
+  }
+
   /// Writes keys that nobody knows of, as a new table's (docs/adr/0025).
   private int loadFirst(RecordReader record) {
     int count = 0;
-    try (KeyLoad load = storage.load()) {
+    try (KeyLoad load = bulk.load(() -> Long.MAX_VALUE)) {
       while (record.next()) {
         if (!record.isSql() || record.isDeletion() || record.expiresAtMillis() != 0) {
           throw new MalformedRecordsException("a record that is not one of a table's first");
@@ -103,8 +120,25 @@ public final class Loader {
       ByteString stored = UnsafeByteOperations.unsafeWrap(record.key());
       lastOfKey.put(stored, write(stored, record, now));
     }
-    write(List.copyOf(lastOfKey.values()));
+    List<Write> writes = List.copyOf(lastOfKey.values());
+    write(bulk.ingests() ? loadPuts(writes) : writes);
     return lastOfKey.size();
+  }
+
+  /// Loads the puts without a time to live, and returns the other writes.
+  private List<Write> loadPuts(List<Write> writes) {
+    List<Write> others = new ArrayList<>();
+    try (KeyLoad load = bulk.loadVisible()) {
+      for (Write write : writes) {
+        if (write.hasPut() && write.getPut().getTtlMillis() == 0) {
+          load.put(write.getKey().toByteArray(), write.getPut().getValue().toByteArray());
+        } else {
+          others.add(write);
+        }
+      }
+      load.finish();
+    }
+    return others;
   }
 
   private static void requireDraft(RecordReader record) {

@@ -1,7 +1,6 @@
 package io.halcyon.router.bulk;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -50,12 +49,21 @@ public final class BulkAccess {
   /// For the pages that scans have asked for before they need them: a sixteenth of the heap.
   private final Semaphore pagesAhead;
 
+  /// A batch in flight is kept twice: as a request, and encoded.
+  private static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
+
+  private final int ingestedBatchesMax;
+  private final Semaphore ingestedBatches;
   private final ShardCalls calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
 
-  public BulkAccess(Dispatcher dispatcher, PhysicalClock clock) {
+  /// @param ingestBytesMax memory for the batches of all loads that are to be ingested
+  public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
+    long ingestBytes = Math.min(ingestBytesMax, Runtime.getRuntime().maxMemory() / 8);
+    this.ingestedBatchesMax = Math.toIntExact(ingestBytes / BATCH_FOOTPRINT_BYTES);
+    this.ingestedBatches = new Semaphore(ingestedBatchesMax);
     this.pagesAhead =
         new Semaphore(Math.toIntExact(Runtime.getRuntime().maxMemory() / 16 / PAGE_BYTES));
     this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
@@ -64,7 +72,26 @@ public final class BulkAccess {
 
   /// @param notAfter asked for each batch: the greatest timestamp at which it may be written
   public KeyLoad load(LongSupplier notAfter) {
-    return new ShardedLoad(this, notAfter);
+    return new ShardedLoad(this, notAfter, false);
+  }
+
+  /// Opens a load of distinct keys that others may read and write; only if {@link #ingests}.
+  public KeyLoad loadVisible() {
+    return new ShardedLoad(this, () -> Long.MAX_VALUE, true);
+  }
+
+  /// Returns whether large batches are ingested as SST files.
+  public boolean ingests() {
+    return ingestedBatchesMax > 0 && level() >= Levels.SPLITS;
+  }
+
+  /// Reserves the memory of one batch that is to be ingested, if there is any.
+  boolean reserveBatch() {
+    return ingests() && ingestedBatches.tryAcquire();
+  }
+
+  void releaseBatches(int count) {
+    ingestedBatches.release(count);
   }
 
   /// Returns the level of compatibility that the cluster works at.
@@ -184,22 +211,22 @@ public final class BulkAccess {
     return calls.mapAfter(round);
   }
 
+  RequestId nextRequestId() {
+    return RequestId.newBuilder()
+        .setSession(session)
+        .setSequence(sequence.incrementAndGet())
+        .setCreatedMillis(clock.millis())
+        .build();
+  }
+
+  /// Returns whether a request has time left for another try.
+  boolean mayRepeat(ShardLoadRequest request) {
+    return clock.millis() - request.getRequestId().getCreatedMillis() < CALL_TIMEOUT.toMillis();
+  }
+
   /// Sends pairs of one shard; tries of the same request take effect once.
-  CompletableFuture<CallResult> send(byte[] pairs, int shard, long epoch, long notAfter) {
-    RequestId id =
-        RequestId.newBuilder()
-            .setSession(session)
-            .setSequence(sequence.incrementAndGet())
-            .setCreatedMillis(clock.millis())
-            .build();
-    Call call =
-        Call.newBuilder()
-            .setShardLoad(
-                ShardLoadRequest.newBuilder()
-                    .setRequestId(id)
-                    .setNotAfter(notAfter)
-                    .setPairs(UnsafeByteOperations.unsafeWrap(pairs)))
-            .build();
-    return calls.ask(OpKind.WRITE_CALL, call, shard, epoch);
+  CompletableFuture<CallResult> send(ShardLoadRequest request, int shard, long epoch) {
+    return calls.ask(
+        OpKind.WRITE_CALL, Call.newBuilder().setShardLoad(request).build(), shard, epoch);
   }
 }

@@ -1,10 +1,12 @@
 package io.halcyon.router.bulk;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.CallResult;
+import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.dispatch.ShardCalls;
@@ -14,91 +16,154 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// One load: gathers the keys of each shard into batches, each of them one log entry, and keeps a
-/// few batches under way. Owned by one thread.
+/// One load: gathers the keys of each shard into batches, and keeps a few batches in flight.
+///
+/// A small batch becomes a log entry. One that can reserve memory grows on, and is ingested as an
+/// SST file (docs/internals/ingestion.md). Owned by one thread.
 final class ShardedLoad implements KeyLoad {
   /// A larger batch makes a larger entry, which others in the shard wait behind.
-  private static final int BATCH_BYTES = 256 << 10;
+  private static final int LOGGED_BYTES = 256 << 10;
 
-  private static final int UNDER_WAY_PER_SHARD = 3;
+  /// Within the nodes' limits for one call.
+  static final int INGESTED_BYTES_MAX = (2 << 20) - 1024;
+
+  private static final int VISIBLE_KEYS_MAX = 10_000;
+  private static final int IN_FLIGHT_PER_SHARD = 3;
   private static final int ROUNDS_MAX = 50;
 
-  /// A batch that has not been answered.
-  private record Sent(byte[] pairs, long epoch, CompletableFuture<CallResult> answer) {}
+  private static final class Batch {
+    private final PairWriter pairs = new PairWriter();
+    private boolean ingest;
+  }
+
+  private record Sent(
+      ShardLoadRequest request, int shard, long epoch, CompletableFuture<CallResult> answer) {}
 
   private final BulkAccess loads;
   private final LongSupplier notAfter;
-  private final Map<Integer, PairWriter> gathered = new HashMap<>();
-  private final Deque<Sent> underWay = new ArrayDeque<>();
+  private final boolean visible;
+  private final Map<Integer, Batch> gathered = new HashMap<>();
+  private final Deque<Sent> inFlight = new ArrayDeque<>();
+
+  /// The pairs of batches that their shards no longer own.
+  private final Deque<byte[]> refused = new ArrayDeque<>();
+
   private ShardMap map;
   private int refusals;
+  private int reservations;
 
-  ShardedLoad(BulkAccess loads, LongSupplier notAfter) {
+  /// @param visible whether others may read and write the keys
+  ShardedLoad(BulkAccess loads, LongSupplier notAfter, boolean visible) {
     this.notAfter = notAfter;
     this.loads = loads;
+    this.visible = visible;
     this.map = loads.mapAfter(0);
   }
 
   @Override
   public void put(byte[] key, byte[] value) {
+    gather(key, value);
+    gatherRefused();
+  }
+
+  private void gather(byte[] key, byte[] value) {
     int shard = map.locate(key);
-    PairWriter pairs = gathered.computeIfAbsent(shard, _ -> new PairWriter());
+    Batch batch = gathered.computeIfAbsent(shard, _ -> new Batch());
+    PairWriter pairs = batch.pairs;
+    if (batch.ingest
+        && pairs.size() + PairWriter.HEADER_BYTES + key.length + value.length
+            > INGESTED_BYTES_MAX) {
+      send(shard);
+      gather(key, value);
+      return;
+    }
     pairs.add(key, value);
-    if (pairs.size() >= BATCH_BYTES) {
-      send(shard, pairs);
+    boolean full = visible && pairs.count() == VISIBLE_KEYS_MAX;
+    if (!batch.ingest && pairs.size() >= LOGGED_BYTES) {
+      batch.ingest = reserve();
+      full |= !batch.ingest;
+    }
+    if (full) {
+      send(shard);
     }
   }
 
-  private void send(int shard, PairWriter pairs) {
-    byte[] bytes = pairs.toBytes();
-    pairs.clear();
-    underWay.add(
-        new Sent(bytes, map.epoch(), loads.send(bytes, shard, map.epoch(), notAfter.getAsLong())));
-    while (underWay.size() > UNDER_WAY_PER_SHARD * map.ringShards().size()) {
-      settle(underWay.remove());
+  /// Waits for this load's own batches to free memory, but never for other loads.
+  private boolean reserve() {
+    while (!loads.reserveBatch()) {
+      if (inFlight.stream().noneMatch(sent -> sent.request.getIngest())) {
+        return false;
+      }
+      settle(inFlight.remove());
     }
+    reservations++;
+    return true;
+  }
+
+  private void send(int shard) {
+    Batch batch = Objects.requireNonNull(gathered.remove(shard));
+    ShardLoadRequest request =
+        ShardLoadRequest.newBuilder()
+            .setRequestId(loads.nextRequestId())
+            .setNotAfter(notAfter.getAsLong())
+            .setPairs(UnsafeByteOperations.unsafeWrap(batch.pairs.toBytes()))
+            .setIngest(batch.ingest)
+            .setVisible(visible)
+            .build();
+    send(request, shard);
+    while (inFlight.size() > IN_FLIGHT_PER_SHARD * map.ringShards().size()
+        || (!inFlight.isEmpty() && inFlight.element().answer.isDone())) {
+      settle(inFlight.remove());
+    }
+  }
+
+  private void send(ShardLoadRequest request, int shard) {
+    inFlight.add(new Sent(request, shard, map.epoch(), loads.send(request, shard, map.epoch())));
   }
 
   @Override
   public void finish() {
-    while (true) {
-      // A copy: what is refused meanwhile may belong to a shard that is new.
-      new TreeMap<>(gathered)
-          .forEach((shard, pairs) -> {
-            if (pairs.count() > 0) {
-              send(shard, pairs);
-            }
-          });
-      if (underWay.isEmpty()) {
-        return;
+    do {
+      gatherRefused();
+      new TreeSet<>(gathered.keySet()).forEach(this::send);
+      while (!inFlight.isEmpty()) {
+        settle(inFlight.remove());
       }
-      while (!underWay.isEmpty()) {
-        settle(underWay.remove());
-      }
-    }
+    } while (!refused.isEmpty());
   }
 
   private void settle(Sent sent) {
     try {
       var _ = RunningStatement.during(Phase.WRITE, () -> ShardCalls.await(sent.answer));
     } catch (HalcyonException e) {
-      if (!(e.failure() instanceof Failure.NotOwner)) {
+      // A split or a token move has interrupted a try. The same request id finds its outcome.
+      boolean uncertain = e.failure() instanceof Failure.Ambiguous && loads.mayRepeat(sent.request);
+      if (!uncertain && !(e.failure() instanceof Failure.NotOwner)) {
         throw e;
       }
       if (sent.epoch == map.epoch()) {
         awaitNewerMap();
       }
-      sortAgain(sent.pairs);
+      if (uncertain) {
+        send(sent.request, sent.shard);
+        return;
+      }
+      refused.add(sent.request.getPairs().toByteArray());
+    }
+    if (sent.request.getIngest()) {
+      reservations--;
+      loads.releaseBatches(1);
     }
   }
 
   private void awaitNewerMap() {
     // By a new ring each shard may refuse once what was gathered by the old one.
-    if (++refusals > ROUNDS_MAX + gathered.size()) {
+    if (++refusals > ROUNDS_MAX + map.ringShards().size()) {
       throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
     }
     long before = map.epoch();
@@ -108,19 +173,20 @@ final class ShardedLoad implements KeyLoad {
     }
   }
 
-  /// The ring has moved on, and nothing of the batch was written.
-  private void sortAgain(byte[] pairs) {
-    PairReader pair = new PairReader(pairs);
-    while (pair.next()) {
-      gathered
-          .computeIfAbsent(map.locate(pair.key()), _ -> new PairWriter())
-          .add(pair.key(), pair.value());
+  private void gatherRefused() {
+    while (!refused.isEmpty()) {
+      for (PairReader pair = new PairReader(refused.remove()); pair.next(); ) {
+        gather(pair.key(), pair.value());
+      }
     }
   }
 
   @Override
   public void close() {
     gathered.clear();
-    underWay.clear();
+    inFlight.clear();
+    refused.clear();
+    loads.releaseBatches(reservations);
+    reservations = 0;
   }
 }

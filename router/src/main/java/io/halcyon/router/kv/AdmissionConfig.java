@@ -8,6 +8,7 @@ import java.time.Duration;
 /// @param operationsMax operations in flight through the router, at most
 /// @param bytesMax bytes of requests in flight through the router, at most
 /// @param retryAfter what a shed client is told to wait
+/// @param ingestBytesMax memory for batches of bulk loads that are ingested
 @Describe("Load shedding.")
 public record AdmissionConfig(
     @Describe("Maximum operations in flight through the router.") int operationsMax,
@@ -15,9 +16,18 @@ public record AdmissionConfig(
     @Describe(
             "Retry delay suggested to a client rejected by admission control; per 64 KiB for "
                 + "large requests.")
-        Duration retryAfter) {
+        Duration retryAfter,
+    @Describe(
+            "Memory for bulk-load batches that shards ingest as SST files, at most an eighth o"
+                + "f the heap; other batches go through the Raft log. 0 turns ingestion off.")
+        long ingestBytesMax) {
   public static final AdmissionConfig DEFAULT =
       new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));
+
+  /// Creates settings with the default `ingestBytesMax`.
+  public AdmissionConfig(int operationsMax, long bytesMax, Duration retryAfter) {
+    this(operationsMax, bytesMax, retryAfter, 256L << 20);
+  }
 
   public AdmissionConfig {
     if (operationsMax < 1) {
@@ -27,6 +37,10 @@ public record AdmissionConfig(
     if (bytesMax < 1 << 20) {
       throw new IllegalArgumentException(
           "router.admission.bytes-max must be at least 1 MiB: " + bytesMax);
+    }
+    if (ingestBytesMax < 0) {
+      throw new IllegalArgumentException(
+          "router.admission.ingest-bytes-max must not be negative: " + ingestBytesMax);
     }
     if (retryAfter.isNegative()) {
       throw new IllegalArgumentException(

@@ -131,6 +131,14 @@ public final class ShardMap {
     return ring != null;
   }
 
+  /// @throws IllegalStateException without a ring
+  public Ring ring() {
+    if (ring == null) {
+      throw new IllegalStateException("no ring yet");
+    }
+    return ring;
+  }
+
   /// Returns the ring's epoch; 0 without a ring.
   public long epoch() {
     return ring == null ? 0 : ring.epoch().value();

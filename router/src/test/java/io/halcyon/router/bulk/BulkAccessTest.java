@@ -15,7 +15,7 @@ class BulkAccessTest {
   @Test
   void aDropHasToBeRepeatedIfTokensMove() {
     try (Harness harness = new Harness(3, 2)) {
-      BulkAccess bulk = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE);
+      BulkAccess bulk = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0);
       byte[] start = {StoredKey.SQL, 0, 0, 1, 0};
       byte[] end = {StoredKey.SQL, 0, 0, 1, 1};
       bulk.drop(start, end, 0);

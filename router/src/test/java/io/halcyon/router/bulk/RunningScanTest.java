@@ -17,7 +17,7 @@ class RunningScanTest {
   @Test
   void rowsThatMoveToANodeOfAnEarlierReleaseEndTheStatementForARetry() {
     try (Harness harness = new Harness(3, 2)) {
-      BulkAccess access = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE);
+      BulkAccess access = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0);
       harness.cluster.addShard(3);
       byte[] start = {StoredKey.SQL};
       byte[] end = {StoredKey.SQL + 1};

@@ -2,11 +2,18 @@ package io.halcyon.router.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.fake.Harness;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.sql.storage.KeyLoad;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardedLoadTest {
@@ -23,10 +30,61 @@ class ShardedLoadTest {
     loadsAll(3_000, 500);
   }
 
+  @ParameterizedTest
+  @CsvSource({"12, 8, 0", "13, 0, 0", "13, 4, 3", "13, 64, 3"})
+  void batchesAreIngestedIfVersionAndMemoryAllow(int level, long mebibytes, int files) {
+    try (Harness harness = new Harness(3, 1)) {
+      Set<ShardLoadRequest> sent = ConcurrentHashMap.newKeySet();
+      harness.cluster.beforeLoad = sent::add;
+      BulkAccess bulk = access(harness, level, mebibytes);
+      try (KeyLoad abandoned = bulk.load(() -> Long.MAX_VALUE)) {
+        put(abandoned, 20);
+      }
+      try (KeyLoad load = bulk.load(() -> Long.MAX_VALUE)) {
+        put(load, 300);
+        load.finish();
+      }
+
+      assertThat(sent.stream().filter(ShardLoadRequest::getIngest).count()).isEqualTo(files);
+      assertThat(sent).map(ShardLoadRequest::getSerializedSize).allMatch(size -> size < 2 << 20);
+    }
+  }
+
+  @Test
+  void aBatchThatASplitLeavesInDoubtIsSentAgain() {
+    try (Harness harness = new Harness(3, 1);
+        KeyLoad load = access(harness, Levels.SPLITS, 64).load(() -> Long.MAX_VALUE)) {
+      harness.cluster.beforeLoad =
+          _ -> {
+            harness.cluster.beforeLoad = _ -> {};
+            harness.cluster.addShard(2);
+            throw new HalcyonException(new Failure.Ambiguous("the participant has ended"));
+          };
+      put(load, 300);
+      load.finish();
+
+      assertThat(harness.cluster.changes(0).stream().map(change -> change.getKey()).distinct())
+          .hasSize(300);
+    }
+  }
+
+  private static BulkAccess access(Harness harness, int level, long mebibytes) {
+    harness.cluster.level(level);
+    harness.view.accept(harness.cluster.state());
+    return new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, mebibytes << 20);
+  }
+
+  private static void put(KeyLoad load, int keys) {
+    for (int i = 0; i < keys; i++) {
+      load.put(Harness.key("k" + i), VALUE);
+    }
+  }
+
   private static void loadsAll(int keys, int keysPerNewShard) {
     try (Harness harness = new Harness(3, 2);
         KeyLoad load =
-            new BulkAccess(harness.dispatcher, SystemClock.INSTANCE).load(() -> Long.MAX_VALUE)) {
+            new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0)
+                .load(() -> Long.MAX_VALUE)) {
       for (int i = 0; i < keys; i++) {
         if (i % keysPerNewShard == 0) {
           harness.cluster.addShard(3 + i / keysPerNewShard);

@@ -17,6 +17,7 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
+import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.KeyValue;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster in memory: every node holds a replica of every shard, one of them leads. Its data is
@@ -50,6 +52,9 @@ public final class FakeCluster {
 
   /// How many orders are refused because the system shard has no leader.
   public final AtomicInteger ordersBeforeElection = new AtomicInteger();
+
+  /// Sees each load that reaches its leader; may throw.
+  public volatile Consumer<ShardLoadRequest> beforeLoad = _ -> {};
 
   /// Keys with intents of routers that have died; they go when they are read.
   public final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
@@ -307,7 +312,10 @@ public final class FakeCluster {
                           .setResolved(abandoned.isEmpty())
                           .addAllBlocking(abandoned))
                   .build());
-      case SHARD_LOAD -> load(request.shard(), call.getShardLoad().getPairs().toByteArray());
+      case SHARD_LOAD -> {
+        beforeLoad.accept(call.getShardLoad());
+        yield load(request.shard(), call.getShardLoad().getPairs().toByteArray());
+      }
       case SHARD_FRAGMENT ->
           bytes(
               CallResult.newBuilder()
@@ -359,5 +367,6 @@ public final class FakeCluster {
   /// Sets the cluster version, for routers that are made afterwards.
   public synchronized void level(int finalized) {
     level = finalized;
+    version++;
   }
 }
