@@ -34,8 +34,12 @@ final class Reshaping {
               "DROP INDEX IF EXISTS @pair_by_digest",
               "CREATE UNIQUE INDEX IF NOT EXISTS pair_by_digest ON @pair (md5(k || v))"),
           List.of(
-              "ALTER TABLE @pair DROP COLUMN IF EXISTS tag",
-              "ALTER TABLE @pair ADD COLUMN IF NOT EXISTS tag uuid DEFAULT gen_random_uuid() UNIQUE"),
+              "ALTER TABLE @pair DROP COLUMN IF EXISTS tag, DROP COLUMN IF EXISTS padding",
+              // With the padding, this and later rewrites are large enough to be ingested.
+              """
+              ALTER TABLE @pair ADD COLUMN IF NOT EXISTS tag uuid DEFAULT gen_random_uuid() UNIQUE,
+                ADD COLUMN IF NOT EXISTS padding text DEFAULT repeat(md5(random()::text), 10)\
+              """),
           List.of("ALTER TABLE @pair ALTER COLUMN v TYPE text USING v || ''"),
           List.of(
               """
