@@ -6,7 +6,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -51,7 +50,7 @@ public final class Bandwidth {
   }
 
   private static boolean onlyMoves(ClusterState state, ShardId id) {
-    Layout layout = new Layout(state, Set.of());
+    Layout layout = Layout.ofNodes(state);
     return state.getShardsList().stream()
         .filter(shard -> shard.getId() == id.value())
         .anyMatch(shard ->

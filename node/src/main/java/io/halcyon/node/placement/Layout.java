@@ -8,7 +8,9 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,33 +19,69 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Who has which replicas once the moves under way are over. Immutable.
+/// Who has which replicas once the moves under way are over. Not thread-safe.
 final class Layout {
   /// From the widest to the narrowest: what fails together.
   private static final List<String> LOCALITIES = List.of("region", "zone", "rack", "host");
 
-  private final ClusterState state;
+  private static final List<String> UNLABELLED = Collections.nCopies(LOCALITIES.size(), "");
+
   private final Set<Long> leaving;
   private final Map<Long, NodeRecord> nodes = new LinkedHashMap<>();
   private final Map<Long, Integer> load = new LinkedHashMap<>();
   private final Map<Long, Integer> leads = new LinkedHashMap<>();
+  private final Map<Long, List<String>> localities = new HashMap<>();
+  private final List<Long> targets;
+  private final List<ShardRecord> settled = new ArrayList<>();
+  private final List<ShardRecord> whole = new ArrayList<>();
+  private final List<ShardRecord> changeable = new ArrayList<>();
+  private final Map<Long, List<ShardRecord>> wholeByNode = new HashMap<>();
+  private final Map<Integer, Long> spreadBounds = new HashMap<>();
 
   /// @param lost nodes that are taken for lost
   Layout(ClusterState state, Set<Long> lost) {
-    this.state = state;
     this.leaving = new HashSet<>(lost);
     for (NodeRecord node : state.getNodesList()) {
       nodes.put(node.getId(), node);
+      localities.put(
+          node.getId(),
+          LOCALITIES.stream().map(label -> node.getLabelsOrDefault(label, "")).toList());
       if (node.getDecommissioning()) {
         leaving.add(node.getId());
       }
     }
-    for (ShardRecord shard : state.getShardsList()) {
-      hosts(shard).forEach(host -> load.merge(host, 1, Integer::sum));
-      if (hasData(shard)) {
-        leads.merge(leader(shard), 1, Integer::sum);
-      }
+    this.targets =
+        nodes.values().stream()
+            .filter(node -> isUp(node.getId()) && !node.getDraining())
+            .map(NodeRecord::getId)
+            .filter(Predicate.not(leaving::contains))
+            .toList();
+    state.getShardsList().forEach(shard -> add(shard, ShardSplits.involves(state, shard.getId())));
+  }
+
+  private void add(ShardRecord shard, boolean splitting) {
+    List<Long> hosts = hosts(shard);
+    hosts.forEach(host -> load.merge(host, 1, Integer::sum));
+    if (hasData(shard)) {
+      leads.merge(leader(shard), 1, Integer::sum);
     }
+    if (shard.hasMove() || splitting) {
+      return;
+    }
+    settled.add(shard);
+    int up = replicasUp(shard);
+    if (2 * up > hosts.size()) {
+      changeable.add(shard);
+    }
+    if (up == hosts.size()) {
+      whole.add(shard);
+      hosts.forEach(host -> wholeByNode.computeIfAbsent(host, _ -> new ArrayList<>()).add(shard));
+    }
+  }
+
+  /// Returns a layout without shards, which is cheap and enough to tell which nodes are up.
+  static Layout ofNodes(ClusterState state) {
+    return new Layout(state.toBuilder().clearShards().build(), Set.of());
   }
 
   /// Returns the nodes that have a replica of a shard, the preferred leader first.
@@ -53,7 +91,8 @@ final class Layout {
 
   /// Returns who will have a replica when the shard's move is over.
   static List<Long> hosts(ShardRecord shard) {
-    List<Long> hosts = new ArrayList<>(replicas(shard));
+    List<Long> hosts = new ArrayList<>(shard.getReplicasCount() + 1);
+    shard.getReplicasList().forEach(replica -> hosts.add(replica.getNode()));
     if (shard.hasMove()) {
       long to = shard.getMove().getTo();
       if (to != 0 && !hosts.contains(to)) {
@@ -83,26 +122,36 @@ final class Layout {
 
   /// Returns the shards whose replicas are not being changed.
   List<ShardRecord> settled() {
-    return state.getShardsList().stream()
-        .filter(Predicate.not(ShardRecord::hasMove))
-        .filter(shard -> !ShardSplits.involves(state, shard.getId()))
-        .toList();
+    return settled;
   }
 
   /// Returns those of them whose replicas are all on nodes that are up: of others no live one is
   /// taken away for balance.
   List<ShardRecord> whole() {
-    return settled().stream().filter(shard -> hosts(shard).stream().allMatch(this::isUp)).toList();
+    return whole;
+  }
+
+  /// Returns those of {@link #whole} that have a replica on a node.
+  List<ShardRecord> wholeOn(long node) {
+    return wholeByNode.getOrDefault(node, List.of());
   }
 
   /// Returns whether a shard can change its members, as far as is known.
   boolean hasMajority(ShardRecord shard) {
-    return 2 * replicas(shard).stream().filter(this::isUp).count() > shard.getReplicasCount();
+    return 2 * replicasUp(shard) > shard.getReplicasCount();
+  }
+
+  private int replicasUp(ShardRecord shard) {
+    int up = 0;
+    for (ReplicaRecord replica : shard.getReplicasList()) {
+      up += isUp(replica.getNode()) ? 1 : 0;
+    }
+    return up;
   }
 
   /// Returns the settled shards that can.
   List<ShardRecord> changeable() {
-    return settled().stream().filter(this::hasMajority).toList();
+    return changeable;
   }
 
   boolean isUp(long node) {
@@ -116,11 +165,7 @@ final class Layout {
 
   /// Returns the nodes that may be given replicas.
   List<Long> targets() {
-    return nodes.values().stream()
-        .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE && !node.getDraining())
-        .map(NodeRecord::getId)
-        .filter(Predicate.not(leaving::contains))
-        .toList();
+    return targets;
   }
 
   int load(long node) {
@@ -151,15 +196,27 @@ final class Layout {
   /// Returns how well replicas are spread over regions, zones, racks and hosts: the wider counts
   /// more. Nodes without a label share it.
   long spread(Collection<Long> among) {
+    return spread(among, among.size());
+  }
+
+  /// Returns an upper bound of the spread of so many replicas on nodes that are up.
+  long spreadBound(int replicas) {
+    return spreadBounds.computeIfAbsent(
+        replicas, _ -> spread(nodes.keySet().stream().filter(this::isUp).toList(), replicas));
+  }
+
+  private long spread(Collection<Long> among, int distinctMax) {
     long sum = 0;
-    for (String locality : LOCALITIES) {
-      long distinct =
-          among.stream()
-              .map(nodes::get)
-              .map(node -> node == null ? "" : node.getLabelsOrDefault(locality, ""))
-              .distinct()
-              .count();
-      sum = sum * 16 + Math.min(distinct, 15);
+    List<String> distinct = new ArrayList<>(distinctMax);
+    for (int level = 0; level < LOCALITIES.size(); level++) {
+      distinct.clear();
+      for (Long node : among) {
+        String label = localities.getOrDefault(node, UNLABELLED).get(level);
+        if (distinct.size() < distinctMax && !distinct.contains(label)) {
+          distinct.add(label);
+        }
+      }
+      sum = sum * 16 + Math.min(distinct.size(), 15);
     }
     return sum;
   }

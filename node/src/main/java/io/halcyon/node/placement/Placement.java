@@ -50,7 +50,7 @@ public final class Placement {
   /// given up, and with it all that has been copied: long enough for a restart, unless the shard
   /// lacks a replica meanwhile.
   static Duration patience(ClusterState state, ShardRecord shard) {
-    Layout layout = new Layout(state, Set.of());
+    Layout layout = Layout.ofNodes(state);
     boolean whole =
         shard.getMove().getFrom() != 0 && Layout.replicas(shard).stream().allMatch(layout::isUp);
     return whole ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
@@ -106,9 +106,13 @@ public final class Placement {
 
   private ClusterState begun(Move move) {
     ClusterState.Builder after = state.toBuilder();
-    for (ShardRecord.Builder shard : after.getShardsBuilderList()) {
+    for (int i = 0; i < state.getShardsCount(); i++) {
+      ShardRecord shard = state.getShards(i);
       if (shard.getId() == move.shard()) {
-        shard.setMove(ReplicaMove.newBuilder().setTo(move.to()).setFrom(move.from()));
+        after.setShards(
+            i,
+            shard.toBuilder()
+                .setMove(ReplicaMove.newBuilder().setTo(move.to()).setFrom(move.from())));
       }
     }
     return after.build();
@@ -160,6 +164,9 @@ public final class Placement {
     for (ShardRecord shard : layout.whole()) {
       List<Long> hosts = Layout.hosts(shard);
       long now = layout.spread(hosts);
+      if (now == layout.spreadBound(hosts.size())) {
+        continue;
+      }
       for (long host : hosts) {
         List<Long> others = Layout.without(hosts, host);
         Optional<Long> better =
@@ -196,13 +203,11 @@ public final class Placement {
   }
 
   private Optional<Move> movable(long from, long to) {
-    return layout.whole().stream()
+    return layout.wholeOn(from).stream()
         .filter(shard -> {
           List<Long> hosts = Layout.hosts(shard);
           List<Long> after = Layout.with(Layout.without(hosts, from), to);
-          return hosts.contains(from)
-              && !hosts.contains(to)
-              && layout.spread(after) >= layout.spread(hosts);
+          return !hosts.contains(to) && layout.spread(after) >= layout.spread(hosts);
         })
         .min(
             Comparator.<ShardRecord>comparingInt(shard -> disturbance(shard, from, to))

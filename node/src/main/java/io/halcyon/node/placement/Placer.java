@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,8 @@ public final class Placer {
     ClusterState change(UnaryOperator<ClusterState> change);
   }
 
+  private record Plan(ClusterState state, Set<Long> lost, ClusterState next) {}
+
   private final Records records;
   private final ReplicaSteps steps;
   private final PlacementConfig config;
@@ -54,6 +57,7 @@ public final class Placer {
   private final Executor background;
   private final Map<Long, Long> downSince = new HashMap<>();
   private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+  private @Nullable Plan lastPlan;
 
   public Placer(
       Records records,
@@ -73,9 +77,9 @@ public final class Placer {
     ClusterState state = records.current();
     noteDown(state);
     Set<Long> lost = downFor(config.lostAfter().toNanos());
-    UnaryOperator<ClusterState> next = before -> Placement.next(before, lost, config.balance());
+    UnaryOperator<ClusterState> next = before -> plan(before, lost);
     // A move that cannot go on takes no turn from others.
-    long going = moving(state).stream().filter(new Layout(state, lost)::hasMajority).count();
+    long going = moving(state).stream().filter(Layout.ofNodes(state)::hasMajority).count();
     // A change that changes nothing would still cost an entry.
     for (long room = config.movesMax() - going;
         room > 0 && !next.apply(state).equals(state);
@@ -88,6 +92,14 @@ public final class Placer {
         background.execute(() -> carryOn(shard, given));
       }
     }
+  }
+
+  /// Planning visits every shard, and most rounds see the same state as the one before.
+  private ClusterState plan(ClusterState state, Set<Long> lost) {
+    if (lastPlan == null || !lastPlan.state().equals(state) || !lastPlan.lost().equals(lost)) {
+      lastPlan = new Plan(state, lost, Placement.next(state, lost, config.balance()));
+    }
+    return lastPlan.next();
   }
 
   private static List<ShardRecord> moving(ClusterState state) {
