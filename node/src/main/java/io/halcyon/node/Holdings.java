@@ -148,13 +148,17 @@ final class Holdings {
 
   /// Returns whether the state gives this node a replica of a shard, now or soon.
   boolean wanted(ShardId shard) {
-    return wanted(resources.view().current(), shard);
+    return resources.view().shard(shard).filter(this::wanted).isPresent();
+  }
+
+  private boolean wanted(ShardRecord shard) {
+    return gains(shard) || hosts(shard).contains(self);
   }
 
   private boolean wanted(ClusterState state, ShardId shard) {
     return state.getShardsList().stream()
         .filter(record -> record.getId() == shard.value())
-        .anyMatch(record -> gains(record) || hosts(record).contains(self));
+        .anyMatch(this::wanted);
   }
 
   /// Opens an empty replica that is on its way to this node; does nothing if it is open.
@@ -235,7 +239,7 @@ final class Holdings {
   ///   again, as a voter that has forgotten its log
   private synchronized void dropUnwanted(ClusterState saved) {
     for (ShardId shard : resources.directory().held()) {
-      if (!wanted(saved, shard) && !wanted(shard)) {
+      if (!wanted(shard) && !wanted(saved, shard)) {
         drop(shard);
       }
     }

@@ -16,17 +16,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Prints what a cluster is made of and how it does.
 public final class ClusterReport {
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
+  private final IntFunction<List<ReplicaStatus>> byShard;
   private final Map<Integer, Double> shares;
 
   public ClusterReport(GetClusterResponse cluster) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
+    this.byShard = ClusterFigures.byShard(replicas);
     this.shares = ClusterFigures.shares(state.getRing());
   }
 
@@ -124,10 +127,9 @@ public final class ClusterReport {
   }
 
   private Row shard(ShardRecord shard) {
-    ReplicaStatus leader = ClusterFigures.leader(replicas, shard.getId());
+    ReplicaStatus leader = ClusterFigures.leader(byShard.apply(shard.getId()), shard.getId());
     long largest =
-        replicas.stream()
-            .filter(r -> r.getShard() == shard.getId())
+        byShard.apply(shard.getId()).stream()
             .mapToLong(ReplicaStatus::getStoreBytes)
             .max()
             .orElse(0);
@@ -150,8 +152,8 @@ public final class ClusterReport {
 
   /// Returns how many entries the slowest replica that answers is behind.
   private long lag(int shard, ReplicaStatus leader) {
-    return replicas.stream()
-        .filter(r -> r.getShard() == shard && r.getProblem().isEmpty())
+    return byShard.apply(shard).stream()
+        .filter(r -> r.getProblem().isEmpty())
         .mapToLong(r -> Math.max(0, leader.getCommitIndex() - r.getAppliedIndex()))
         .max()
         .orElse(0);

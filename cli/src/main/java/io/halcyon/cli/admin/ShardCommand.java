@@ -20,12 +20,15 @@ import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.SplitShard;
+import io.halcyon.router.admin.ClusterFigures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -94,27 +97,31 @@ final class ShardCommand implements Runnable {
     public Integer call() {
       try (var admin = options.connect()) {
         GetClusterResponse cluster = admin.cluster();
+        List<Integer> owners = cluster.getState().getRing().getShardsList();
+        Map<Integer, Long> vnodes =
+            owners.stream().collect(Collectors.groupingBy(owner -> owner, Collectors.counting()));
+        var replicas = ClusterFigures.byShard(cluster.getReplicasList());
         new Printer(terminal, options.format())
             .rows(
                 cluster.getState().getShardsList().stream()
                     .filter(shard -> shard.getId() != 0)
-                    .map(shard -> row(cluster, shard))
+                    .map(shard ->
+                        row(
+                            shard,
+                            vnodes.getOrDefault(shard.getId(), 0L),
+                            owners.size(),
+                            replicas.apply(shard.getId())))
                     .toList());
         return 0;
       }
     }
 
-    private static Row row(GetClusterResponse cluster, ShardRecord shard) {
-      List<Integer> owners = cluster.getState().getRing().getShardsList();
-      long vnodes = owners.stream().filter(owner -> owner == shard.getId()).count();
-      ReplicaStatus leader =
-          cluster.getReplicasList().stream()
-              .filter(r -> r.getShard() == shard.getId() && r.getLeaderNode() == r.getNode())
-              .findFirst()
-              .orElse(null);
+    private static Row row(
+        ShardRecord shard, long vnodes, int ringSize, List<ReplicaStatus> replicas) {
+      ReplicaStatus leader = ClusterFigures.leader(replicas, shard.getId());
       return Row.of("shard", "s" + shard.getId())
           .with("vnodes", vnodes)
-          .with("share", "%.1f %%".formatted(100.0 * vnodes / Math.max(1, owners.size())))
+          .with("share", "%.1f %%".formatted(100.0 * vnodes / Math.max(1, ringSize)))
           .with("leader", leader == null ? null : "n" + leader.getNode())
           .with("requests/s", leader == null ? null : Math.round(leader.getLoad().getRate()))
           .with("replicas", shard.getReplicasCount())

@@ -8,10 +8,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// The explicit sorted list (token → shard), with its version. Entry `i` is one virtual node and
@@ -237,15 +240,23 @@ public final class Ring {
   public Ring evened() {
     Map<Integer, Integer> counts = counts();
     int least = size() / counts.size();
+    NavigableSet<Integer> byCount =
+        new TreeSet<>(
+            Comparator.<Integer>comparingInt(s -> counts.getOrDefault(s, 0))
+                .thenComparingInt(s -> s));
+    byCount.addAll(counts.keySet());
     int[] after = shards.clone();
     for (int i = 0; i < after.length; i++) {
-      int poorest =
-          Collections.min(counts.keySet(), Comparator.comparingInt(s -> counts.getOrDefault(s, 0)));
+      int poorest = byCount.first();
       int own = counts.getOrDefault(after[i], 0);
       int most = counts.getOrDefault(poorest, 0) < least ? least : least + 1;
       if (own > most) {
+        byCount.remove(after[i]);
+        byCount.remove(poorest);
         counts.merge(after[i], -1, Integer::sum);
         counts.merge(poorest, 1, Integer::sum);
+        byCount.add(after[i]);
+        byCount.add(poorest);
         after[i] = poorest;
       }
     }
@@ -301,22 +312,24 @@ public final class Ring {
 
   /// Returns whether a shard owns any of some tokens.
   public boolean ownsAny(ShardId shard, TokenSet wanted) {
+    return ownersOf(wanted).contains(shard.value());
+  }
+
+  /// Returns the ids of the shards that own any of some tokens, ascending.
+  public SortedSet<Integer> ownersOf(TokenSet wanted) {
+    SortedSet<Integer> owners = new TreeSet<>();
     for (int range = 0; range < wanted.size(); range++) {
       int entry = entryOf(wanted.first(range));
-      if (shards[entry] == shard.value()) {
-        return true;
-      }
+      owners.add(shards[entry]);
       // What lies before the first entry belongs to the last one.
       int next = Long.compareUnsigned(wanted.first(range), tokens[0]) < 0 ? 0 : entry + 1;
       for (;
           next < tokens.length && Long.compareUnsigned(tokens[next], wanted.last(range)) <= 0;
           next++) {
-        if (shards[next] == shard.value()) {
-          return true;
-        }
+        owners.add(shards[next]);
       }
     }
-    return false;
+    return owners;
   }
 
   /// Splits each vnode in two of equal size and the same owner; the ring then says the same.

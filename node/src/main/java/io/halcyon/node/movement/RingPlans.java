@@ -16,6 +16,7 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -184,9 +185,10 @@ public final class RingPlans {
       throw invalid("no tokens are moving");
     }
     RingChange change = state.getRingChange();
+    Set<Integer> earlier = new HashSet<>(change.getBefore().getShardsList());
     int added =
         change.getGoal().getShardsList().stream()
-            .filter(shard -> !change.getBefore().getShardsList().contains(shard))
+            .filter(shard -> !earlier.contains(shard))
             .findAny()
             .orElse(0);
     Ring now = Rings.parse(state.getRing());

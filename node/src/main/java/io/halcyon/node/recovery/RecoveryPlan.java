@@ -77,10 +77,15 @@ public record RecoveryPlan(
                     .thenComparing(Survivor::node))
             .orElseThrow()
             .state();
+    Map<Integer, List<Survivor.Held>> held =
+        survivors.stream()
+            .flatMap(each -> each.replicas().stream())
+            .collect(Collectors.groupingBy(replica -> replica.shard().value()));
     List<Fate> shards =
         before.getShardsList().stream()
             .filter(shard -> !isUnopenedChild(before, shard, survivors))
-            .map(shard -> fate(new ShardId(shard.getId()), survivors))
+            .map(shard ->
+                fate(new ShardId(shard.getId()), held.getOrDefault(shard.getId(), List.of())))
             .toList();
     if (shards.stream().allMatch(Fate::majority)) {
       throw refused(
@@ -113,12 +118,7 @@ public record RecoveryPlan(
             .anyMatch(replica -> replica.getNode() == node.getId());
   }
 
-  private static Fate fate(ShardId shard, List<Survivor> survivors) {
-    List<Survivor.Held> replicas =
-        survivors.stream()
-            .flatMap(each -> each.replicas().stream())
-            .filter(replica -> replica.shard().equals(shard))
-            .toList();
+  private static Fate fate(ShardId shard, List<Survivor.Held> replicas) {
     if (replicas.isEmpty()) {
       throw refused(
           "none of these nodes has a whole replica of "

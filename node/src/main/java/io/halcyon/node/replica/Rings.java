@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.Epoch;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
@@ -25,6 +26,18 @@ public final class Rings {
       record.addTokens(ring.token(i)).addShards(ring.shard(i).value());
     }
     return record.build();
+  }
+
+  /// Returns a ring that gives a shard the same vnodes, with each run of other shards' vnodes
+  /// merged into its first. Its size does not depend on the number of shards.
+  public static RingRecord ownedPart(RingRecord ring, ShardId shard) {
+    RingRecord.Builder part = ring.toBuilder().clearTokens().clearShards();
+    for (int i = 0; i < ring.getTokensCount(); i++) {
+      if (i == 0 || ring.getShards(i) == shard.value() || ring.getShards(i - 1) == shard.value()) {
+        part.addTokens(ring.getTokens(i)).addShards(ring.getShards(i));
+      }
+    }
+    return part.build();
   }
 
   /// Returns the tokens of a request, by the first and last of each range.

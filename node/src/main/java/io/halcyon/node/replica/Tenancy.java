@@ -154,7 +154,7 @@ public final class Tenancy {
     if (tenure().open()) {
       write(tenure().owning(ring.getEpoch()), entry);
     }
-    entry.meta(Ownership.META, ring.toByteArray());
+    entry.meta(Ownership.META, Rings.ownedPart(ring, replica.shard()).toByteArray());
     return null;
   }
 

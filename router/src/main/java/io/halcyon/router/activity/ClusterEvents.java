@@ -8,9 +8,11 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.release.Levels;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Puts into words how each state of the cluster that this router hears of differs from the one
@@ -40,8 +42,8 @@ public final class ClusterEvents {
       events.add("this router has found its cluster");
       return;
     }
-    Map<String, Fact> was = facts(before);
-    Map<String, Fact> is = facts(state);
+    Map<String, Fact> was = facts(before, state);
+    Map<String, Fact> is = facts(state, before);
     was.forEach((subject, fact) -> {
       if (!is.containsKey(subject)) {
         events.add(fact.ended());
@@ -57,10 +59,14 @@ public final class ClusterEvents {
   /// What is said when something comes to be so, and when nothing of its subject is left.
   private record Fact(String began, String ended) {}
 
-  private static Map<String, Fact> facts(ClusterState state) {
+  /// Leaves out the shards that are the same in `other`, which may be thousands.
+  private static Map<String, Fact> facts(ClusterState state, ClusterState other) {
     Map<String, Fact> facts = new LinkedHashMap<>();
     state.getNodesList().forEach(node -> add(facts, node));
-    state.getShardsList().forEach(shard -> add(facts, shard));
+    Set<ShardRecord> unchanged = new HashSet<>(other.getShardsList());
+    state.getShardsList().stream()
+        .filter(shard -> !unchanged.contains(shard))
+        .forEach(shard -> add(facts, shard));
     if (state.hasRingChange()) {
       facts.put(
           "ring",

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /// Says what is wrong with a cluster and what to do about it, from what its nodes report: behind
@@ -44,12 +45,14 @@ public final class Checkup {
 
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
+  private final IntFunction<List<ReplicaStatus>> byShard;
   private final List<ClockStatus> clocks;
   private final List<Finding> findings = new ArrayList<>();
 
   private Checkup(GetClusterResponse cluster) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
+    this.byShard = ClusterFigures.byShard(replicas);
     this.clocks = cluster.getClocksList();
   }
 
@@ -150,8 +153,8 @@ public final class Checkup {
   private void shard(ShardRecord shard) {
     String name = "s" + shard.getId();
     List<ReplicaStatus> healthy =
-        replicas.stream()
-            .filter(r -> r.getShard() == shard.getId() && r.getProblem().isEmpty())
+        byShard.apply(shard.getId()).stream()
+            .filter(r -> r.getProblem().isEmpty())
             .filter(r -> isOn(shard, r.getNode()))
             .toList();
     int members = shard.getReplicasCount();

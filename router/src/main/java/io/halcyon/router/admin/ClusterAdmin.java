@@ -57,6 +57,9 @@ public final class ClusterAdmin {
   /// Ten seconds of pauses.
   private static final int ELECTION_PAUSES_MAX = 40;
 
+  /// Ten long keys for each of 5,000 shards would not fit into a message.
+  private static final int HOT_KEYS_MAX = 10_000;
+
   private final ClusterView view;
   private final NodeAdmin.Directory nodes;
   private final GuardedClock clock;
@@ -84,6 +87,7 @@ public final class ClusterAdmin {
     map.addresses()
         .keySet()
         .forEach(node -> response.addAllReplicas(statusOf(node, reports.get(node), map)));
+    limitHotKeys(response);
     reports.values().stream()
         .filter(report -> report.state() == Future.State.SUCCESS)
         .map(Future::resultNow)
@@ -91,6 +95,21 @@ public final class ClusterAdmin {
             response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
     return response.build();
+  }
+
+  /// Keeps the hottest keys of each replica, at least one.
+  private static void limitHotKeys(GetClusterResponse.Builder response) {
+    int each = Math.max(1, HOT_KEYS_MAX / Math.max(1, response.getState().getShardsCount()));
+    for (int i = 0; i < response.getReplicasCount(); i++) {
+      var keys = response.getReplicas(i).getLoad().getHotKeysList();
+      if (keys.size() > each) {
+        response
+            .getReplicasBuilder(i)
+            .getLoadBuilder()
+            .clearHotKeys()
+            .addAllHotKeys(keys.subList(0, each));
+      }
+    }
   }
 
   private static List<ReplicaStatus> statusOf(

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,13 @@ public final class ClusterFigures {
         .map(ShardRecord::getReplicasList)
         .filter(all -> all.stream().filter(one -> active.contains(one.getNode())).count() < wanted)
         .count();
+  }
+
+  /// Returns a lookup of each shard's replicas.
+  public static IntFunction<List<ReplicaStatus>> byShard(List<ReplicaStatus> replicas) {
+    Map<Integer, List<ReplicaStatus>> groups =
+        replicas.stream().collect(Collectors.groupingBy(ReplicaStatus::getShard));
+    return shard -> groups.getOrDefault(shard, List.of());
   }
 
   /// Returns the replica that leads a shard; of several that say so, the one with the latest term.

@@ -255,12 +255,10 @@ public final class RunningScan implements ShardScan {
     }
     parts.remove(part);
     TokenSet left = part.tokens == null ? part.map.tokensOf(part.shard) : part.tokens;
-    for (int shard : map.ringShards()) {
+    for (int shard : map.ownersOf(left)) {
       TokenSet owned = map.tokensOf(shard);
       TokenSet own = left.intersection(owned);
-      if (!own.isEmpty()) {
-        add(new Part(shard, map, own.equals(owned) ? null : own, part.start));
-      }
+      add(new Part(shard, map, own.equals(owned) ? null : own, part.start));
     }
   }
 

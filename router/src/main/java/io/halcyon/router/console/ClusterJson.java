@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /// Writes a cluster as the console's page wants it: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, ends as parts of the whole, from 0 to 1),
@@ -31,12 +32,14 @@ final class ClusterJson {
 
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
+  private final IntFunction<List<ReplicaStatus>> byShard;
   private final Map<Integer, Double> shares;
   private final JsonGenerator json;
 
   private ClusterJson(GetClusterResponse cluster, JsonGenerator json) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
+    this.byShard = ClusterFigures.byShard(replicas);
     this.shares = ClusterFigures.shares(state.getRing());
     this.json = json;
   }
@@ -162,8 +165,7 @@ final class ClusterJson {
   }
 
   private void shard(ShardRecord shard) throws IOException {
-    List<ReplicaStatus> own =
-        replicas.stream().filter(replica -> replica.getShard() == shard.getId()).toList();
+    List<ReplicaStatus> own = byShard.apply(shard.getId());
     ReplicaStatus leader = ClusterFigures.leader(own, shard.getId());
     long behind =
         leader == null

@@ -25,7 +25,8 @@ public final class ShardMap {
   /// Shard ids index an array; the cluster hands them out one after the other.
   static final int SHARD_ID_MAX = 1 << 20;
 
-  static final ShardMap EMPTY = new ShardMap(ClusterState.getDefaultInstance(), null, Map.of());
+  static final ShardMap EMPTY =
+      new ShardMap(ClusterState.getDefaultInstance(), null, List.of(), Map.of());
 
   private final ClusterState state;
   private final @Nullable Ring ring;
@@ -34,8 +35,13 @@ public final class ShardMap {
   private final Set<Long> down;
   private final @Nullable ShardRoute[] routes;
   private final long[] ownedEpochs;
+  private final long[] leaderHints;
 
-  private ShardMap(ClusterState state, @Nullable Ring ring, Map<Long, String> addresses) {
+  private ShardMap(
+      ClusterState state,
+      @Nullable Ring ring,
+      List<Integer> ringShards,
+      Map<Long, String> addresses) {
     this.state = state;
     this.ring = ring;
     this.addresses = addresses;
@@ -44,14 +50,15 @@ public final class ShardMap {
             .filter(node -> node.getLiveness() == NodeRecord.Liveness.DOWN)
             .map(NodeRecord::getId)
             .collect(Collectors.toUnmodifiableSet());
-    this.ringShards =
-        ring == null ? List.of() : ring.shards().stream().map(shard -> shard.value()).toList();
+    this.ringShards = ringShards;
     int greatest = state.getShardsList().stream().mapToInt(ShardRecord::getId).max().orElse(-1);
     this.routes = new ShardRoute[greatest + 1];
     this.ownedEpochs = new long[greatest + 1];
+    this.leaderHints = new long[greatest + 1];
     for (ShardRecord shard : state.getShardsList()) {
       // What the first ring says is not recorded for each shard.
       ownedEpochs[shard.getId()] = Math.max(1, shard.getOwnedEpoch());
+      leaderHints[shard.getId()] = shard.getLeaderHint();
     }
   }
 
@@ -68,11 +75,19 @@ public final class ShardMap {
     for (NodeRecord node : state.getNodesList()) {
       addresses.put(node.getId(), node.getRpcAddress());
     }
-    ShardMap map = new ShardMap(state, ringOf(state), Map.copyOf(addresses));
+    boolean sameRing = state.getRing().equals(previous.state.getRing());
+    Ring ring = sameRing ? previous.ring : ringOf(state);
+    ShardMap map =
+        new ShardMap(
+            state, ring, sameRing ? previous.ringShards : shardsOn(ring), Map.copyOf(addresses));
     for (ShardRecord shard : state.getShardsList()) {
       map.routes[shard.getId()] = routeOf(shard, previous);
     }
     return map;
+  }
+
+  private static List<Integer> shardsOn(@Nullable Ring ring) {
+    return ring == null ? List.of() : ring.shards().stream().map(ShardId::value).toList();
   }
 
   private static @Nullable Ring ringOf(ClusterState state) {
@@ -94,7 +109,7 @@ public final class ShardMap {
     }
     // What this router learned itself is fresher than a hint that has not changed.
     long hint = record.getLeaderHint();
-    boolean news = hint != 0 && hint != previous.leaderHint(record.getId());
+    boolean news = hint != 0 && hint != previous.leaderHints[record.getId()];
     if (before.sameReplicas(replicas)) {
       if (news) {
         before.confirmed(hint);
@@ -106,15 +121,6 @@ public final class ShardMap {
       route.suspect(route.leader());
     }
     return route;
-  }
-
-  private long leaderHint(int shard) {
-    for (ShardRecord record : state.getShardsList()) {
-      if (record.getId() == shard) {
-        return record.getLeaderHint();
-      }
-    }
-    return 0;
   }
 
   /// Returns the state's version; 0 before the first.
@@ -163,6 +169,11 @@ public final class ShardMap {
       throw new IllegalStateException("no ring yet");
     }
     return ring.ownerIdOf(token);
+  }
+
+  /// Returns the ids of the shards that own any of some tokens, ascending; none without a ring.
+  public Set<Integer> ownersOf(TokenSet tokens) {
+    return ring == null ? Set.of() : ring.ownersOf(tokens);
   }
 
   /// Returns the tokens that a shard owns.

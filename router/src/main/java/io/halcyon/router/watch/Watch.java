@@ -82,6 +82,7 @@ public final class Watch {
   private boolean opened;
   private boolean suspended;
   private boolean ended;
+  private boolean drainQueued;
   private long sentNanos;
   private long takenNanos;
 
@@ -249,7 +250,16 @@ public final class Watch {
     if (!room.holds(merge.bufferedBytes(), lane.heardNanos)) {
       suspend();
     }
-    drain();
+    if (lane.busy) {
+      drain();
+    } else if (!drainQueued) {
+      // Draining visits every lane, so progress reports that arrive together share one pass.
+      drainQueued = true;
+      loop.execute(() -> {
+        drainQueued = false;
+        drain();
+      });
+    }
   }
 
   private void suspend() {
