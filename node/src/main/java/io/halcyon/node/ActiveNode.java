@@ -564,8 +564,19 @@ final class ActiveNode implements AutoCloseable {
     }
 
     private void publish(EntryReader effect) {
-      SystemShard.written(effect)
-          .ifPresent(state -> resources.background().execute(() -> resources.view().offer(state)));
+      if (SystemShard.changesState(effect)) {
+        resources.background().execute(this::publishApplied);
+      }
+    }
+
+    private void publishApplied() {
+      try {
+        systemShard().flatMap(SystemShard::applied).ifPresent(resources.view()::offer);
+      } catch (HalcyonException e) {
+        // The replica is opening or has stopped. The state comes once it is open, or with the
+        // lease.
+        log.atDebug().addKeyValue("failure", e.failure().message()).log("cluster state not read");
+      }
     }
   }
 }

@@ -28,7 +28,6 @@ import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
-import io.halcyon.proto.v1.ClusterState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,10 +94,9 @@ final class NodeServices {
     @Override
     public RenewLeaseResponse renewLease(RenewLeaseRequest request) {
       RenewLeaseResponse response = current().systemLeader().renew(request);
-      ClusterState state = view().current();
       long known = request.getStateVersion();
-      return known > 0 && known < state.getVersion()
-          ? response.toBuilder().setState(state).build()
+      return known > 0 && known < view().current().getVersion()
+          ? response.toBuilder().setState(view().updateFrom(known)).build()
           : response;
     }
 

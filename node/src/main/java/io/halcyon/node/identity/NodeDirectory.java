@@ -1,6 +1,5 @@
 package io.halcyon.node.identity;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
@@ -35,18 +34,18 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class NodeDirectory implements AutoCloseable {
   private static final String IDENTITY = "identity.properties";
-  private static final String STATE = "cluster-state.pb";
-  private static final int STATE_BYTES_MAX = 16 << 20;
 
   private final Path root;
   private final FileChannel lockChannel;
   private final FileLock lock;
+  private final StateFiles stateFiles; // guarded by this
   private @Nullable ClusterState saved; // guarded by this
 
   private NodeDirectory(Path root, FileChannel lockChannel, FileLock lock) {
     this.root = root;
     this.lockChannel = lockChannel;
     this.lock = lock;
+    this.stateFiles = new StateFiles(root);
   }
 
   /// Creates the directory if needed and locks it.
@@ -162,19 +161,8 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /// Returns the last cluster state that was saved.
-  public Optional<ClusterState> state() throws IOException {
-    Path file = root.resolve(STATE);
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
-    if (Files.size(file) > STATE_BYTES_MAX) {
-      throw new IOException("cluster state file " + file + " is too large to be one");
-    }
-    try {
-      return Optional.of(ClusterState.parseFrom(Files.readAllBytes(file)));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IOException("cluster state file " + file + " is damaged: " + e.getMessage(), e);
-    }
+  public synchronized Optional<ClusterState> state() throws IOException {
+    return stateFiles.read();
   }
 
   /// Makes a cluster state durable, unless a later one has been since the directory was opened.
@@ -183,7 +171,8 @@ public final class NodeDirectory implements AutoCloseable {
       return;
     }
     try {
-      replace(STATE, state.toByteArray());
+      requireOpen();
+      stateFiles.write(state);
       saved = state;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the cluster state in " + root, e);
@@ -274,10 +263,14 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private synchronized void replace(String name, byte[] content) throws IOException {
+    requireOpen();
+    DurableFiles.write(root.resolve(name), content);
+  }
+
+  private void requireOpen() throws IOException {
     if (!lock.isValid()) {
       throw new IOException("the directory is closed, and may be another node's by now");
     }
-    DurableFiles.write(root.resolve(name), content);
   }
 
   private static String required(Properties properties, String name) {

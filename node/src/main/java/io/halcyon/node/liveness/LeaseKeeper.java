@@ -8,6 +8,8 @@ import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.rpc.state.ClusterDeltas;
 import io.halcyon.txn.liveness.LeaseHolder;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -73,6 +75,7 @@ public final class LeaseKeeper implements Serving.Lease {
       return;
     }
     Pace.Reading reading = pace.get();
+    ClusterState known = view.current();
     // Timed from before the request is sent, by the monotonic clock.
     long request = holder.requestSent(clock.physical().monotonicNanos());
     RenewLeaseResponse response;
@@ -88,7 +91,7 @@ public final class LeaseKeeper implements Serving.Lease {
                   .setWallMillis(clock.physical().millis())
                   .setLogSyncMicros(reading.syncMicros())
                   .setPeerMicros(reading.peerMicros())
-                  .setStateVersion(view.current().getVersion())
+                  .setStateVersion(known.getVersion())
                   .build());
     } catch (HalcyonException e) {
       log.atDebug().addKeyValue("failure", e.failure().message()).log("lease not renewed");
@@ -104,7 +107,7 @@ public final class LeaseKeeper implements Serving.Lease {
       lost(self);
     }
     if (response.hasState()) {
-      view.offer(response.getState());
+      view.offer(ClusterDeltas.decode(known, response.getState()));
     }
   }
 

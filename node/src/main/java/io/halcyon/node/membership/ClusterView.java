@@ -7,10 +7,15 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.state.ClusterDeltas;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +25,43 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. Listeners are called one state after the other, in order of version.
 public final class ClusterView {
+  /// Covers the changes between two lease renewals. States share their unchanged records.
+  private static final int RECENT_STATES_MAX = 16;
+
+  /// A state with its shards by id; every proposal looks one up.
+  private record Indexed(ClusterState state, Map<Integer, ShardRecord> shards) {}
+
+  private final Deque<ClusterState> recent = new ConcurrentLinkedDeque<>();
   private final List<Consumer<ClusterState>> listeners = new CopyOnWriteArrayList<>();
-  private volatile ClusterState current = ClusterState.getDefaultInstance();
+  private volatile Indexed indexed = new Indexed(ClusterState.getDefaultInstance(), Map.of());
 
   /// Takes a state in if it is newer than the current one.
   public synchronized void offer(ClusterState state) {
-    if (state.getVersion() > current.getVersion()) {
-      current = state;
+    if (state.getVersion() > current().getVersion()) {
+      Map<Integer, ShardRecord> shards = HashMap.newHashMap(state.getShardsCount());
+      state.getShardsList().forEach(shard -> shards.put(shard.getId(), shard));
+      indexed = new Indexed(state, shards);
+      recent.addFirst(state);
+      if (recent.size() > RECENT_STATES_MAX) {
+        recent.removeLast();
+      }
       listeners.forEach(listener -> listener.accept(state));
     }
   }
 
   public ClusterState current() {
-    return current;
+    return indexed.state();
+  }
+
+  /// Returns the message that updates a node with an earlier version: a delta if that version is
+  /// recent.
+  public ClusterState updateFrom(long version) {
+    ClusterState state = current();
+    return recent.stream()
+        .filter(known -> known.getVersion() == version)
+        .findFirst()
+        .map(known -> ClusterDeltas.encode(known, state))
+        .orElse(state);
   }
 
   /// Calls the listener with the current state, if there is one, and with every later one.
@@ -40,23 +69,18 @@ public final class ClusterView {
   /// @return ends the subscription
   public synchronized Runnable listen(Consumer<ClusterState> listener) {
     listeners.add(listener);
-    if (current.getVersion() > 0) {
-      listener.accept(current);
+    if (current().getVersion() > 0) {
+      listener.accept(current());
     }
     return () -> listeners.remove(listener);
   }
 
   public Optional<NodeRecord> node(NodeId id) {
-    return current.getNodesList().stream().filter(n -> n.getId() == id.value()).findFirst();
+    return current().getNodesList().stream().filter(n -> n.getId() == id.value()).findFirst();
   }
 
   public Optional<ShardRecord> shard(ShardId id) {
-    for (ShardRecord shard : current.getShardsList()) {
-      if (shard.getId() == id.value()) {
-        return Optional.of(shard);
-      }
-    }
-    return Optional.empty();
+    return Optional.ofNullable(indexed.shards().get(id.value()));
   }
 
   /// Returns where a node listens for its peers; null while unknown. Not resolved.
@@ -87,7 +111,7 @@ public final class ClusterView {
   }
 
   private boolean taken(NodeRecord gone) {
-    return current.getNodesList().stream()
+    return current().getNodesList().stream()
         .anyMatch(node -> member(node) && node.getRaftAddress().equals(gone.getRaftAddress()));
   }
 

@@ -49,7 +49,7 @@ public interface Peers {
   /// Has a replica go on hashing a snapshot, for about a second.
   HashReplicaResponse hashReplica(String address, HashReplicaRequest request);
 
-  /// Returns what a node says of the cluster and of its own replicas.
+  /// Returns what a node says of its own replicas, without the cluster state.
   GetClusterResponse cluster(String address);
 
   /// Follows another node's view of the cluster until the returned task is run or the stream

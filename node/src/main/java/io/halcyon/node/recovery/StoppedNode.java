@@ -7,12 +7,10 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
-import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
-import io.halcyon.raftstorage.engine.Version;
-import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.LogCut;
@@ -30,10 +28,8 @@ import java.util.function.Consumer;
 public final class StoppedNode implements AutoCloseable {
   private final NodeDirectory directory;
   private final NodeIdentity identity;
+  private LoggedState logged = new LoggedState();
   private ClusterState newest;
-
-  /// Greatest timestamp of any version of the cluster's record that was seen.
-  private long recordTimestamp;
 
   private StoppedNode(NodeDirectory directory) throws IOException {
     this.directory = directory;
@@ -169,40 +165,30 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   private byte[] entry(ShardId shard, long term, ClusterState state) {
-    EntryWriter entry = new EntryWriter().begin(term);
-    if (!shard.equals(ShardId.SYSTEM)) {
-      return entry.finish(0, 0);
-    }
-    long at = recordTimestamp + 1;
-    byte[] value = state.toByteArray();
-    entry.put(SystemShard.recordKey(), at, 0, value, 0, value.length);
-    return entry.finish(at, 0);
+    return shard.equals(ShardId.SYSTEM)
+        ? logged.replacement(term, state)
+        : new EntryWriter().begin(term).finish(0, 0);
   }
 
   private StoppedLog read(ShardId shard) throws IOException {
     try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
         StoreHome home = openStore(shard, storage)) {
-      Version stored = home.store().newest(SystemShard.recordKey());
-      if (stored != null) {
-        seen(SystemShard.parse(stored.value()), stored.timestamp());
+      AppliedPosition applied = home.store().applied();
+      if (!shard.equals(ShardId.SYSTEM)) {
+        return StoppedLog.read(directory.raft(), identity.clusterId(), shard, applied, _ -> {});
       }
-      return StoppedLog.read(
-          directory.raft(),
-          identity.clusterId(),
-          shard,
-          home.store().applied(),
-          shard.equals(ShardId.SYSTEM) ? this::seen : _ -> {});
+      logged = new LoggedState();
+      logged.add(home.store());
+      // The store's state counts even if the log turns out to be damaged.
+      seen(logged.newest());
+      StoppedLog log =
+          StoppedLog.read(directory.raft(), identity.clusterId(), shard, applied, logged::add);
+      seen(logged.newest());
+      return log;
     }
   }
 
-  private void seen(EntryReader entry) {
-    while (entry.next()) {
-      SystemShard.written(entry).ifPresent(state -> seen(state, entry.timestamp()));
-    }
-  }
-
-  private void seen(ClusterState state, long timestamp) {
-    recordTimestamp = Math.max(recordTimestamp, timestamp);
+  private void seen(ClusterState state) {
     if (state.getVersion() > newest.getVersion()) {
       newest = state;
     }

@@ -67,7 +67,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> responses) {
-    Unary.answer(responses, host::cluster);
+    Unary.answer(
+        responses,
+        () ->
+            request.getOmitState()
+                ? host.cluster().toBuilder().clearState().build()
+                : host.cluster());
   }
 
   @Override

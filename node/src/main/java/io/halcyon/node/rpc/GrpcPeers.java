@@ -38,6 +38,7 @@ import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.clock.ClockWatch;
+import io.halcyon.rpc.state.ClusterDeltas;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -144,14 +145,14 @@ public final class GrpcPeers implements Peers, AutoCloseable {
     return call(() ->
         AdminGrpc.newBlockingStub(channel(address))
             .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-            .getCluster(GetClusterRequest.getDefaultInstance()));
+            .getCluster(GetClusterRequest.newBuilder().setOmitState(true).build()));
   }
 
   @Override
   public Runnable watchCluster(String address, Consumer<ClusterState> state, Runnable broken) {
     StateStream stream = new StateStream(state, broken);
     MembershipGrpc.newStub(channel(address))
-        .watchCluster(WatchClusterRequest.getDefaultInstance(), stream);
+        .watchCluster(WatchClusterRequest.newBuilder().setAcceptsDeltas(true).build(), stream);
     return stream::stop;
   }
 
@@ -171,6 +172,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
     private final Runnable broken;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile @Nullable ClientCallStreamObserver<WatchClusterRequest> call;
+    private ClusterState received = ClusterState.getDefaultInstance();
 
     StateStream(Consumer<ClusterState> state, Runnable broken) {
       this.state = state;
@@ -184,7 +186,9 @@ public final class GrpcPeers implements Peers, AutoCloseable {
 
     @Override
     public void onNext(ClusterState value) {
-      state.accept(value);
+      // An exception cancels the call, and the next one begins with a whole state.
+      received = ClusterDeltas.decode(received, value);
+      state.accept(received);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.rpc.state.ClusterDeltas;
 import java.util.function.Supplier;
 
 /// Serves `halcyon.internal.v1.Membership` from a {@link MembershipPort}. Its calls may block.
@@ -83,7 +84,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     ServerCallStreamObserver<ClusterState> stream =
         (ServerCallStreamObserver<ClusterState>) responses;
     OpenStreams.Outgoing<ClusterState> outgoing = streams.open(stream);
-    LatestState latest = new LatestState(outgoing);
+    LatestState latest = new LatestState(outgoing, request.getAcceptsDeltas());
     stream.setOnReadyHandler(latest::send);
     Runnable unsubscribe = port.view().listen(latest::offer);
     Runnable stop =
@@ -98,12 +99,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   /// Sends states one after the other; a slow reader skips to the newest, so nothing piles up.
   private static final class LatestState {
     private final OpenStreams.Outgoing<ClusterState> stream;
+    private final boolean deltas;
     // Guarded by this object's lock.
-    private long sentVersion;
+    private ClusterState sent = ClusterState.getDefaultInstance();
     private ClusterState newest = ClusterState.getDefaultInstance();
 
-    LatestState(OpenStreams.Outgoing<ClusterState> stream) {
+    LatestState(OpenStreams.Outgoing<ClusterState> stream, boolean deltas) {
       this.stream = stream;
+      this.deltas = deltas;
     }
 
     synchronized void offer(ClusterState state) {
@@ -112,9 +115,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private synchronized void send() {
-      if (newest.getVersion() > sentVersion && stream.ready()) {
-        sentVersion = newest.getVersion();
-        stream.send(newest);
+      if (newest.getVersion() > sent.getVersion() && stream.ready()) {
+        ClusterState message = deltas ? ClusterDeltas.encode(sent, newest) : newest;
+        sent = newest;
+        stream.send(message);
       }
     }
   }

@@ -1,11 +1,8 @@
 package io.halcyon.node.system;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.proto.internal.v1.Call;
@@ -16,11 +13,13 @@ import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +31,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's state as one record of the system shard, changed by compare-and-set, which makes
-/// every change of membership, shards or ring atomic and replicated.
+/// The cluster's state in the system shard's {@link StateRecords}, changed by compare-and-set,
+/// which makes every change of membership, shards or ring atomic and replicated.
 ///
 /// Reads and writes go through the local replica; writes work on its leader only. They bypass the
 /// floor and the liveness lease, which depend on this record themselves: a change is what Raft
@@ -41,10 +40,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; calls block.
 public final class SystemShard {
-  private static final byte[] STORED = StoredKey.system("cluster".getBytes(StandardCharsets.UTF_8));
+  private static final byte[] HEAD = StateRecords.HEAD.toByteArray();
   private static final int TRIES = 20;
   private static final int TIMEOUT_SECONDS = 5;
   private static final int TOGETHER_MILLIS = 5;
+
+  /// @param timestamp of the head record
+  private record Stored(long timestamp, StateRecords records) {}
 
   private final Replica replica;
   private final long session = Randomness.identity();
@@ -55,46 +57,51 @@ public final class SystemShard {
   private @Nullable CompletableFuture<Boolean> joinable;
   // A record that was there once never goes away.
   private volatile boolean seeded;
+  // The records last decoded; most reads find them unchanged.
+  private volatile Stored cached = new Stored(0, StateRecords.NONE);
 
   public SystemShard(Replica replica, java.util.function.LongSupplier nowMillis) {
     this.replica = replica;
     this.nowMillis = nowMillis;
   }
 
-  /// Returns the stored key of the cluster's record.
-  public static byte[] recordKey() {
-    return STORED.clone();
+  /// Returns whether an effect of an entry changes the state.
+  public static boolean changesState(EntryReader effect) {
+    return effect.kind() == EffectKind.PUT && Arrays.equals(effect.key(), HEAD);
   }
 
-  /// Returns the state that an effect of an entry writes, if it writes one.
-  public static Optional<ClusterState> written(EntryReader effect) {
-    if (effect.kind() != EffectKind.PUT || !Arrays.equals(effect.key(), STORED)) {
-      return Optional.empty();
-    }
-    int from = effect.valueOffset();
-    return Optional.of(
-        parse(Arrays.copyOfRange(effect.buffer(), from, from + effect.valueLength())));
-  }
-
-  /// Returns the record as the local replica has applied it.
+  /// Returns the state as the local replica has applied it.
   public Optional<ClusterState> applied() {
-    Version version = replica.store().newest(STORED);
-    return version == null ? Optional.empty() : Optional.of(parse(version.value()));
+    return stored().map(stored -> stored.records().state());
   }
 
-  public static ClusterState parse(byte[] value) {
-    try {
-      return ClusterState.parseFrom(value);
-    } catch (InvalidProtocolBufferException e) {
-      throw new InvariantViolation("the cluster record is unreadable: " + e);
+  private Optional<Stored> stored() {
+    ShardStore store = replica.store();
+    return store.onSnapshot(
+        () -> Optional.ofNullable(store.newest(HEAD)).map(head -> decode(head, store)));
+  }
+
+  private Stored decode(Version head, ShardStore store) {
+    Stored known = cached;
+    if (known.timestamp() != head.timestamp()) {
+      StateRecords records =
+          known.records().read(ByteString.copyFrom(head.value()), () -> snapshots(store));
+      known = new Stored(head.timestamp(), records);
+      cached = known;
     }
+    return known;
+  }
+
+  private static List<ByteString> snapshots(ShardStore store) {
+    Version snapshot = store.newest(StateRecords.SNAPSHOT.toByteArray());
+    return snapshot == null ? List.of() : List.of(ByteString.copyFrom(snapshot.value()));
   }
 
   /// Writes the first state, unless there is one.
   public void seed(ClusterState initial) {
     if (!seeded) {
       if (applied().isEmpty()) {
-        swap(0, initial, 0);
+        swap(0, StateRecords.NONE.writes(initial), 0);
       } else {
         seeded = true;
       }
@@ -120,18 +127,18 @@ public final class SystemShard {
   /// The same, but only while this replica leads in `term`; 0 for any term.
   public ClusterState updateIn(long term, UnaryOperator<ClusterState> change) {
     for (int i = 0; i < TRIES; i++) {
-      Version version = replica.store().newest(STORED);
-      if (version == null || !replica.leading()) {
+      Stored stored = stored().orElse(null);
+      if (stored == null || !replica.leading()) {
         throw notLeader();
       }
-      ClusterState before = parse(version.value());
+      ClusterState before = stored.records().state();
       ClusterState after = change.apply(before);
       if (after.equals(before)) {
         confirm();
         return before;
       }
       ClusterState next = after.toBuilder().setVersion(before.getVersion() + 1).build();
-      if (swap(version.timestamp(), next, term)) {
+      if (swap(stored.timestamp(), stored.records().writes(next), term)) {
         return next;
       }
     }
@@ -191,30 +198,28 @@ public final class SystemShard {
     }
   }
 
-  private boolean swap(long expectedTimestamp, ClusterState next, long term) {
-    ByteString name = ByteString.copyFrom(STORED);
-    Call call =
-        Call.newBuilder()
-            .setConditional(
-                ConditionalRequest.newBuilder()
-                    .setRequestId(
-                        RequestId.newBuilder()
-                            .setSession(session)
-                            .setSequence(sequence.incrementAndGet())
-                            .setCreatedMillis(nowMillis.getAsLong()))
-                    .addCompares(
-                        Compare.newBuilder()
-                            .setKey(name)
-                            .setTarget(Compare.Target.TIMESTAMP)
-                            .setOperator(Compare.Operator.EQUAL)
-                            .setTimestamp(expectedTimestamp))
-                    .addThen(
-                        Operation.newBuilder()
-                            .setWrite(
-                                Write.newBuilder()
-                                    .setKey(name)
-                                    .setPut(Write.Put.newBuilder().setValue(next.toByteString())))))
-            .build();
+  private boolean swap(long expectedTimestamp, Map<ByteString, ByteString> writes, long term) {
+    ConditionalRequest.Builder request =
+        ConditionalRequest.newBuilder()
+            .setRequestId(
+                RequestId.newBuilder()
+                    .setSession(session)
+                    .setSequence(sequence.incrementAndGet())
+                    .setCreatedMillis(nowMillis.getAsLong()))
+            .addCompares(
+                Compare.newBuilder()
+                    .setKey(StateRecords.HEAD)
+                    .setTarget(Compare.Target.TIMESTAMP)
+                    .setOperator(Compare.Operator.EQUAL)
+                    .setTimestamp(expectedTimestamp));
+    writes.forEach((key, value) ->
+        request.addThen(
+            Operation.newBuilder()
+                .setWrite(
+                    Write.newBuilder()
+                        .setKey(key)
+                        .setPut(Write.Put.newBuilder().setValue(value)))));
+    Call call = Call.newBuilder().setConditional(request).build();
     CallResult result = replica.own().callAndWait(call, TIMEOUT_SECONDS * 1000, term);
     return result.getConditional().getSucceeded();
   }

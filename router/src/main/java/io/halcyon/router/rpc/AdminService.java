@@ -43,7 +43,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
-    answer(observer, admin::cluster);
+    answer(
+        observer,
+        () ->
+            request.getOmitState()
+                ? admin.cluster().toBuilder().clearState().build()
+                : admin.cluster());
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.state.ClusterDeltas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -127,6 +128,8 @@ final class ClusterFeed implements AutoCloseable {
     private final String address;
     private final ClientCall<WatchClusterRequest, ClusterState> call;
     private @Nullable ScheduledFuture<?> silence;
+    // Owned by the call's listener.
+    private ClusterState received = ClusterState.getDefaultInstance();
 
     Stream(String address, ClientCall<WatchClusterRequest, ClusterState> call) {
       this.address = address;
@@ -137,7 +140,7 @@ final class ClusterFeed implements AutoCloseable {
       silence = loop.schedule(this::silent, FIRST_STATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       call.start(this, new Metadata());
       call.request(PREFETCH);
-      call.sendMessage(WatchClusterRequest.getDefaultInstance());
+      call.sendMessage(WatchClusterRequest.newBuilder().setAcceptsDeltas(true).build());
       call.halfClose();
     }
 
@@ -162,7 +165,10 @@ final class ClusterFeed implements AutoCloseable {
     }
 
     @Override
-    public void onMessage(ClusterState state) {
+    public void onMessage(ClusterState message) {
+      // An exception cancels the call, and the next one begins with a whole state.
+      ClusterState state = ClusterDeltas.decode(received, message);
+      received = state;
       loop.execute(() -> {
         if (this.equals(current)) {
           speak();

@@ -35,7 +35,9 @@ import java.util.function.Function;
 record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin {
   @Override
   public GetClusterResponse cluster(Duration timeout) {
-    return call(timeout, stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+    return call(
+        timeout,
+        stub -> stub.getCluster(GetClusterRequest.newBuilder().setOmitState(true).build()));
   }
 
   @Override
