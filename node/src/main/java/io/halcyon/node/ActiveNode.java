@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.floor.AggregationService;
 import io.halcyon.node.floor.ClockRelay;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.floor.TimestampLeases;
@@ -124,6 +125,7 @@ final class ActiveNode implements AutoCloseable {
     this.pace = new Pace(peers, resources.metrics()::logSyncs, clock.physical());
     this.machine = new MachineSampler(resources.addresses().rpc(), clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
+    AggregationService.start(peers, floor, view::current, resources.timer());
     this.raft =
         RatisHost.start(
             resources.config().raft(),

@@ -156,6 +156,15 @@ final class NodeMetrics implements AutoCloseable {
         .description("Responses delayed until every leader's clock has passed their timestamp (C2)")
         .register(registry);
     Gauge.builder(
+            "halcyon.floor.aggregated",
+            node,
+            n -> {
+              ActiveNode active = n.get();
+              return active != null && active.floor().aggregated() ? 1 : 0;
+            })
+        .description("1 while this node gets the floor through an aggregator")
+        .register(registry);
+    Gauge.builder(
             "halcyon.floor.holders",
             node,
             n -> {

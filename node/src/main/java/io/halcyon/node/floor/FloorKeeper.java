@@ -5,6 +5,7 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.FloorAggregator;
 import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Holds answers back until the floor has passed what they show (rule C2), and sees to it that it
 /// does.
@@ -35,6 +38,9 @@ public final class FloorKeeper {
     }
   }
 
+  /// With fewer peers, replication brings at least half of their clocks anyway.
+  private static final int AGGREGATED_PEERS_MIN = 5;
+
   private record Waiter(long timestamp, Runnable task) {}
 
   // Replaced when the node joins again as a new incarnation.
@@ -42,11 +48,13 @@ public final class FloorKeeper {
   private final QuorumFloor quorum;
   private final HlcClock clock;
   private final News news;
+  private volatile @Nullable FloorAggregator aggregator;
   // Guarded by itself.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::timestamp));
   private volatile long earliest = Long.MAX_VALUE;
   private final AtomicLong earliestBefore = new AtomicLong();
+  private final AtomicLong earliestAtReminder = new AtomicLong();
 
   public FloorKeeper(Floor floor, HlcClock clock, News news) {
     this.floor = floor;
@@ -61,6 +69,25 @@ public final class FloorKeeper {
     return Math.min(
         grantors.needsMemberFloor() ? floor.floor() : Long.MAX_VALUE,
         grantors.enabled() ? quorum.floor(clock.peek()) : Long.MAX_VALUE);
+  }
+
+  /// Begins to share clock exchanges with other nodes.
+  ///
+  /// @return takes in the messages of their aggregators
+  BiConsumer<NodeId, FloorAggregator.Message> aggregate(FloorAggregator.Host host) {
+    var started =
+        new FloorAggregator(floor.self().node(), quorum, clock, host, AGGREGATED_PEERS_MIN);
+    aggregator = started;
+    return (from, message) -> {
+      started.received(from, message);
+      wake();
+    };
+  }
+
+  /// Returns whether this node gets its floor through an aggregator at present.
+  public boolean aggregated() {
+    FloorAggregator current = aggregator;
+    return current != null && current.active();
   }
 
   QuorumFloor quorum() {
@@ -92,6 +119,13 @@ public final class FloorKeeper {
   }
 
   private void ask(Set<NodeId> members, long timestamp) {
+    FloorAggregator current = aggregator;
+    if (current == null || !current.delegate(timestamp, members.size())) {
+      askDirectly(members, timestamp);
+    }
+  }
+
+  private void askDirectly(Set<NodeId> members, long timestamp) {
     if (!members.isEmpty()) {
       news.ask(members, timestamp);
     }
@@ -147,8 +181,10 @@ public final class FloorKeeper {
   /// lost with its connection.
   public void remind() {
     long waiting = earliest;
-    if (waiting != Long.MAX_VALUE && !passed(waiting)) {
-      ask(lagging(waiting), Long.MAX_VALUE);
+    // Under aggregation some response is always waiting for the next round.
+    boolean overdue = earliestAtReminder.getAndSet(waiting) == waiting || !aggregated();
+    if (overdue && waiting != Long.MAX_VALUE && !passed(waiting)) {
+      askDirectly(lagging(waiting), Long.MAX_VALUE);
     }
   }
 
@@ -172,6 +208,10 @@ public final class FloorKeeper {
   }
 
   void wake() {
+    FloorAggregator current = aggregator;
+    if (current != null) {
+      current.floorChanged();
+    }
     if (earliest == Long.MAX_VALUE || !passed(earliest)) {
       return;
     }

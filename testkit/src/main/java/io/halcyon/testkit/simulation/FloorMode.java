@@ -7,7 +7,9 @@ enum FloorMode {
   /// Begins with the member floor and upgrades under faults.
   UPGRADE,
   /// The quorum floor, with grantors that keep changing.
-  QUORUM;
+  QUORUM,
+  /// The same, with floors relayed by an aggregator. No seed chooses it.
+  AGGREGATED;
 
   static FloorMode of(long seed) {
     return switch (Math.floorMod(seed, 5)) {

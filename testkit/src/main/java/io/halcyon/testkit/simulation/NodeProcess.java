@@ -31,6 +31,7 @@ final class NodeProcess {
   private final HlcClock hlc;
   private final LeaseHolder liveness = new LeaseHolder();
   private final SimulatedLeases lease;
+  private final SimulatedAggregation aggregation;
   private final Membership membership;
   private final Map<ShardId, DataReplica> replicas = new TreeMap<>();
   private final Map<ShardId, TxnReplica> txnReplicas = new TreeMap<>();
@@ -46,6 +47,7 @@ final class NodeProcess {
             Duration.ofMillis(settings.boundLeadMillis()));
     this.hlc = new HlcClock(machine.clock(), config, new DiskBound());
     this.lease = new SimulatedLeases(world, this);
+    this.aggregation = new SimulatedAggregation(world, this);
     this.membership = new Membership(world, this);
   }
 
@@ -141,7 +143,13 @@ final class NodeProcess {
 
   /// Tells those that have not been heard of at `timestamp` the own clock, and asks for theirs.
   void ping(long timestamp) {
-    for (NodeId member : lagging(timestamp)) {
+    if (!aggregation.delegate(timestamp)) {
+      askClocks(lagging(timestamp));
+    }
+  }
+
+  void askClocks(Set<NodeId> nodes) {
+    for (NodeId member : nodes) {
       send(world.machine(member), other -> other.send(machine, _ -> {}));
     }
   }
@@ -202,6 +210,7 @@ final class NodeProcess {
               if (receiver.hlc.merge(sent)) {
                 receiver.membership.heard(self, sent);
                 receiver.lease.heard(id(), sent, report);
+                receiver.aggregation.floorChanged();
                 message.accept(receiver);
               }
             });
@@ -248,6 +257,10 @@ final class NodeProcess {
 
   LeaseHolder liveness() {
     return liveness;
+  }
+
+  SimulatedAggregation aggregation() {
+    return aggregation;
   }
 
   SimulatedLeases lease() {

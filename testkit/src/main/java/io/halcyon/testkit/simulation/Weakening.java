@@ -57,6 +57,10 @@ public enum Weakening {
   HOLDERS_READ_BEFORE_CLOCK(FloorMode.QUORUM),
   /// C2: a relay answers with its own clock.
   RELAY_OF_OWN_CLOCK(FloorMode.QUORUM),
+  /// C2: an aggregator replies with its clock instead of its floor.
+  AGGREGATOR_RELAYS_CLOCK(FloorMode.AGGREGATED),
+  /// C2: a reply counts for every timestamp delegated by the time it arrives.
+  REPLY_COVERS_LATER_TIMESTAMPS(FloorMode.AGGREGATED),
   /// C4: the liveness lease is enough to serve.
   SERVE_WITHOUT_TIMESTAMP_LEASE(FloorMode.QUORUM),
   /// C4: one grant counts as a quorum.

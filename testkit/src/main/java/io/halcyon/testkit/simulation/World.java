@@ -148,7 +148,7 @@ final class World {
   }
 
   Grantors firstGrantors() {
-    return floorMode == FloorMode.QUORUM
+    return floorMode == FloorMode.QUORUM || floorMode == FloorMode.AGGREGATED
         ? new Grantors(1, voters(ShardId.SYSTEM), List.of(), 0)
         : Grantors.NONE;
   }

@@ -31,6 +31,15 @@ class SimulationTest {
   }
 
   @Test
+  void theRulesHoldWithAnAggregatedFloor() {
+    for (long seed : seeds()) {
+      assertThat(Simulation.run(seed, FloorMode.AGGREGATED).violation())
+          .as("replay with -Dhalcyon.seed=" + seed)
+          .isEmpty();
+    }
+  }
+
+  @Test
   void theRegressionSeedsPassUnderEveryFloor() {
     for (FloorMode mode : FloorMode.values()) {
       for (long seed : REGRESSIONS) {

@@ -54,6 +54,11 @@ public final class QuorumFloor {
     }
   }
 
+  /// Takes in a floor that another node has computed.
+  synchronized void relayed(long otherFloor) {
+    floor = Math.max(floor, otherFloor);
+  }
+
   /// Sets the holders of this node's own grants; called before a grant is sent.
   public synchronized void ownHolders(List<NodeId> holders) {
     ownHolders = holders;
@@ -79,12 +84,17 @@ public final class QuorumFloor {
   public synchronized Set<NodeId> lagging(long timestamp, long ownHlc) {
     noteOwnClock(ownHlc);
     Set<NodeId> lagging = new TreeSet<>();
+    List<NodeId> checked = List.of();
     for (NodeId grantor : grantors.all()) {
       Report report = reports.get(grantor);
       if (report == null || report.hlc < timestamp) {
         lagging.add(grantor);
       }
-      for (NodeId holder : report == null ? List.<NodeId>of() : report.holders) {
+      if (report == null || report.holders.equals(checked)) {
+        continue;
+      }
+      checked = report.holders;
+      for (NodeId holder : checked) {
         if (clocks.getOrDefault(holder, 0L) < timestamp) {
           lagging.add(holder);
         }
@@ -108,6 +118,9 @@ public final class QuorumFloor {
     }
     long least = report.hlc;
     for (NodeId holder : report.holders) {
+      if (least <= floor) {
+        break; // this report cannot raise the floor
+      }
       least = Math.min(least, clocks.getOrDefault(holder, 0L));
     }
     return least;

@@ -1,0 +1,282 @@
+package io.halcyon.txn.floor;
+
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.id.NodeId;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the leaders of a large, busy cluster share their clock exchanges
+/// (docs/internals/clocks-and-leases.md#aggregation).
+///
+/// A leader sends one request to the *aggregator*, the first grantor that responds. The aggregator
+/// asks all nodes for their clocks in paced *rounds*, and replies with its {@link QuorumFloor}. A
+/// floor stays true for ever and on every node, so safety depends on nothing in this class but the
+/// value that is relayed. Every node runs both sides.
+///
+/// Thread-safe; never blocks.
+public final class FloorAggregator {
+  /// Savings are compared with the cost of rounds over this time.
+  private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long REPORT_NANOS = WINDOW_NANOS / 4;
+
+  /// About the time to replicate an entry, which a round overlaps.
+  private static final long ROUND_NANOS_MIN = Duration.ofMillis(2).toNanos();
+
+  /// Limits the aggregator to 10,000 questions a second.
+  private static final long ROUND_NANOS_PER_PEER = 100_000;
+
+  /// Beyond two round intervals.
+  private static final long TIMEOUT_NANOS = Duration.ofMillis(50).toNanos();
+
+  /// Longer than the transport keeps a silent connection.
+  private static final long AVOID_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// So few nodes are always asked directly.
+  private static final int DIRECT_MAX = 2;
+
+  /// May be lost, duplicated or reordered. The receiver merges the sender's clock first.
+  public sealed interface Message {}
+
+  /// @param timestamp what the floor must reach before the reply; 0 to report savings only
+  /// @param savings questions that aggregation saved, or would have, since the last request
+  public record Request(long timestamp, long savings) implements Message {}
+
+  /// @param worthwhile whether the savings of all leaders exceed the cost of rounds
+  public record Reply(long floor, boolean worthwhile) implements Message {}
+
+  /// The node. Its methods are called under a lock, and must neither block nor call back.
+  public interface Host {
+    /// Returns whether the cluster version allows aggregation.
+    boolean enabled();
+
+    boolean connected(NodeId node);
+
+    void send(NodeId to, Message message);
+
+    void askClocks(Set<NodeId> nodes, long timestamp);
+
+    void schedule(long delayNanos, Runnable task);
+  }
+
+  private final NodeId self;
+  private final QuorumFloor quorum;
+  private final HlcClock clock;
+  private final Host host;
+  private final int peersMin;
+
+  // The leader's side. All fields are guarded by this object's lock.
+  private final Map<NodeId, Long> avoidedUntilNanos = new HashMap<>();
+  private int peers;
+  private long counted;
+  private long savings;
+  private long delegated;
+  private long requests;
+  private @Nullable NodeId awaited;
+  private long nextReportNanos;
+  private long activeUntilNanos;
+
+  // The aggregator's side.
+  private final Map<NodeId, Long> pending = new TreeMap<>();
+  private volatile long earliestPending = Long.MAX_VALUE;
+  private long windowSavings;
+  private long windowEndNanos;
+  private long worthwhileUntilNanos;
+  private long roundHlc;
+  private long nextRoundNanos;
+  private boolean roundScheduled;
+
+  /// @param peersMin with fewer other grantors and holders this node sends no request
+  public FloorAggregator(NodeId self, QuorumFloor quorum, HlcClock clock, Host host, int peersMin) {
+    this.self = self;
+    this.quorum = quorum;
+    this.clock = clock;
+    this.host = host;
+    this.peersMin = peersMin;
+    long now = now();
+    this.nextReportNanos = now;
+    this.activeUntilNanos = now;
+    this.windowEndNanos = now;
+    this.worthwhileUntilNanos = now;
+    this.nextRoundNanos = now;
+  }
+
+  /// Takes over raising the floor to `timestamp`, if that saves messages.
+  ///
+  /// @param lagging how many nodes the caller would ask
+  /// @return false if the caller must ask them itself
+  public boolean delegate(long timestamp, int lagging) {
+    if (lagging <= DIRECT_MAX || !host.enabled() || quorum.grantors().needsMemberFloor()) {
+      return false;
+    }
+    synchronized (this) {
+      boolean due = reached(nextReportNanos);
+      if (due) {
+        nextReportNanos = now() + REPORT_NANOS;
+        countPeers();
+      }
+      if (peers < peersMin) {
+        return false;
+      }
+      if (timestamp > counted) {
+        counted = timestamp;
+        savings += lagging - 1;
+      }
+      boolean active = active();
+      if (active) {
+        delegated = Math.max(delegated, timestamp);
+      }
+      if (awaited == null && (active || due || savings >= roundsPerWindow())) {
+        request();
+      }
+      return active;
+    }
+  }
+
+  /// Returns whether this node delegates at present.
+  public synchronized boolean active() {
+    return !reached(activeUntilNanos);
+  }
+
+  /// Takes in a message. The floor may have risen afterwards.
+  public synchronized void received(NodeId from, Message message) {
+    switch (message) {
+      case Request request -> {
+        addSavings(request.savings());
+        pending.merge(from, request.timestamp(), Math::max);
+        earliestPending = Math.min(earliestPending, request.timestamp());
+        floorChanged();
+        raiseFloor(request.timestamp());
+      }
+      case Reply reply -> {
+        quorum.relayed(reply.floor());
+        activateIf(reply.worthwhile());
+        if (from.equals(awaited)) {
+          awaited = null;
+          if (!passed(delegated)) {
+            request();
+          }
+        }
+      }
+    }
+  }
+
+  /// Replies to the requests that the floor has reached; called whenever it may have risen.
+  public void floorChanged() {
+    long earliest = earliestPending;
+    if (earliest == Long.MAX_VALUE || !passed(earliest)) {
+      return;
+    }
+    synchronized (this) {
+      Reply reply = new Reply(quorum.floor(clock.peek()), !reached(worthwhileUntilNanos));
+      pending.forEach((node, timestamp) -> {
+        if (timestamp <= reply.floor()) {
+          host.send(node, reply);
+        }
+      });
+      pending.values().removeIf(timestamp -> timestamp <= reply.floor());
+      earliestPending = pending.isEmpty() ? Long.MAX_VALUE : Collections.min(pending.values());
+    }
+  }
+
+  private void request() {
+    NodeId aggregator = aggregator();
+    if (aggregator.equals(self)) {
+      addSavings(savings);
+      activateIf(!reached(worthwhileUntilNanos));
+      raiseFloor(delegated);
+    } else {
+      awaited = aggregator;
+      long request = ++requests;
+      host.send(aggregator, new Request(passed(delegated) ? 0 : delegated, savings));
+      host.schedule(TIMEOUT_NANOS + 2 * roundNanos(), () -> timedOut(request));
+    }
+    savings = 0;
+  }
+
+  private NodeId aggregator() {
+    avoidedUntilNanos.values().removeIf(this::reached);
+    for (NodeId grantor : quorum.grantors().all()) {
+      if (grantor.equals(self)
+          || (host.connected(grantor) && !avoidedUntilNanos.containsKey(grantor))) {
+        return grantor;
+      }
+    }
+    return self;
+  }
+
+  private synchronized void timedOut(long request) {
+    if (request == requests && awaited != null) {
+      avoidedUntilNanos.put(awaited, now() + AVOID_NANOS);
+      awaited = null;
+      raiseFloor(delegated);
+    }
+  }
+
+  /// Two windows let a new aggregator collect its own figures.
+  private void activateIf(boolean worthwhile) {
+    if (worthwhile) {
+      activeUntilNanos = now() + 2 * WINDOW_NANOS;
+    }
+  }
+
+  private void addSavings(long questions) {
+    if (reached(windowEndNanos)) {
+      windowEndNanos = now() + WINDOW_NANOS;
+      windowSavings = 0;
+      countPeers();
+    }
+    windowSavings += questions;
+    if (windowSavings > peers * roundsPerWindow()) {
+      worthwhileUntilNanos = now() + WINDOW_NANOS;
+    }
+  }
+
+  private void raiseFloor(long timestamp) {
+    if (roundScheduled || timestamp <= roundHlc || passed(timestamp)) {
+      return;
+    }
+    if (reached(nextRoundNanos)) {
+      round();
+    } else {
+      roundScheduled = true;
+      host.schedule(nextRoundNanos - now(), this::round);
+    }
+  }
+
+  private synchronized void round() {
+    roundScheduled = false;
+    nextRoundNanos = now() + roundNanos();
+    roundHlc = clock.tick();
+    host.askClocks(quorum.lagging(roundHlc, roundHlc), roundHlc);
+  }
+
+  private void countPeers() {
+    peers = quorum.lagging(Long.MAX_VALUE, clock.peek()).size();
+  }
+
+  private long roundNanos() {
+    return Math.max(ROUND_NANOS_MIN, peers * ROUND_NANOS_PER_PEER);
+  }
+
+  private long roundsPerWindow() {
+    return WINDOW_NANOS / roundNanos();
+  }
+
+  private boolean passed(long timestamp) {
+    return quorum.passed(timestamp, clock.peek());
+  }
+
+  private boolean reached(long nanos) {
+    return now() - nanos >= 0;
+  }
+
+  private long now() {
+    return clock.physical().monotonicNanos();
+  }
+}
