@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.isolation.IsolationCommand;
+import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
       TransferCommand.class,
       TpccCommand.class,
       IsolationCommand.class,
+      ScaleOutCommand.class,
       RawCommand.class,
       TlsCommand.class,
       JmhCommand.class

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A Halcyon cluster by its Java client. Clients are spread evenly over the routers; when one
 /// router is lost, its share goes to the others.
-final class HalcyonTarget implements KvTarget {
+public final class HalcyonTarget implements KvTarget {
   private static final byte[] FIRST_PAGE = new byte[0];
 
   private final List<HalcyonClient> connections = new ArrayList<>();
@@ -23,7 +23,7 @@ final class HalcyonTarget implements KvTarget {
 
   /// @param routers `host:port` each
   /// @param connectionCount how many in all; at least one for each router is opened
-  HalcyonTarget(List<String> routers, int connectionCount, @Nullable Tls tls) {
+  public HalcyonTarget(List<String> routers, int connectionCount, @Nullable Tls tls) {
     int perRouter = Math.max(1, connectionCount / routers.size());
     // A client for each connection: they must share the cluster as those of many processes do.
     for (int i = 0; i < perRouter * routers.size(); i++) {

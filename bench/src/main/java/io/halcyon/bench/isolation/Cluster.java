@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Three nodes and a router, each a process. Every node has a replica of every shard.
-final class Cluster implements AutoCloseable {
+/// Nodes and a router, each a process. With the usual three, every node has a replica of every
+/// shard.
+public final class Cluster implements AutoCloseable {
   static final List<ServerId> NODES = List.of(ServerId.node(1), ServerId.node(2), ServerId.node(3));
   static final ServerId ROUTER = ServerId.router(1);
 
@@ -27,7 +28,7 @@ final class Cluster implements AutoCloseable {
   /// cluster.
   ///
   /// @param settings `node.KEY=VALUE` or `router.KEY=VALUE`
-  record Profile(
+  public record Profile(
       Backend backend,
       int shards,
       List<String> settings,
@@ -38,6 +39,10 @@ final class Cluster implements AutoCloseable {
 
   /// Prepares a cluster; {@link #start} runs it.
   Cluster(Profile profile, Path script, Path directory) {
+    this(NODES.size(), profile, script, directory);
+  }
+
+  public Cluster(int nodes, Profile profile, Path script, Path directory) {
     Launcher launcher =
         new Launcher(
             script,
@@ -51,7 +56,7 @@ final class Cluster implements AutoCloseable {
         new LocalCluster(
             new LocalSpec(
                 profile.backend(),
-                NODES.size(),
+                nodes,
                 1,
                 profile.shards(),
                 directory,
@@ -65,16 +70,16 @@ final class Cluster implements AutoCloseable {
     admin = new AdminClient(driver);
   }
 
-  void start() throws InterruptedException {
+  public void start() throws InterruptedException {
     driver.servers().forEach(driver::start);
     balance();
   }
 
-  LocalCluster driver() {
+  public LocalCluster driver() {
     return driver;
   }
 
-  AdminClient admin() {
+  public AdminClient admin() {
     return admin;
   }
 
@@ -122,6 +127,8 @@ final class Cluster implements AutoCloseable {
   public void close() {
     admin.close();
     driver.close();
-    NODES.stream().filter(node -> Files.exists(driver.data(node))).forEach(driver::erase);
+    driver.servers().stream()
+        .filter(node -> Files.exists(driver.data(node)))
+        .forEach(driver::erase);
   }
 }

@@ -159,6 +159,16 @@ public final class LocalCluster implements ClusterDriver {
     return leaders;
   }
 
+  /// Returns a server's metrics in Prometheus' text format.
+  public String metrics(ServerId server) throws IOException {
+    return server(server).metrics();
+  }
+
+  /// Returns the process id of a running server.
+  public long pid(ServerId server) {
+    return server(server).pid();
+  }
+
   /// Returns the shards that a node says it leads; none if it does not answer.
   public List<Integer> ledShards(ServerId node) {
     return server(node).ledShards();

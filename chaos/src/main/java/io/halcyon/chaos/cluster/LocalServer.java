@@ -158,8 +158,8 @@ final class LocalServer {
 
   /// Returns the numbers of the shards whose leader it says it is; none if it does not answer.
   List<Integer> ledShards() {
-    try (var body = connect("/metrics").getInputStream()) {
-      return new String(body.readAllBytes(), StandardCharsets.UTF_8)
+    try {
+      return metrics()
           .lines()
           .map(LEADS::matcher)
           .filter(Matcher::matches)
@@ -168,6 +168,19 @@ final class LocalServer {
     } catch (IOException e) {
       return List.of();
     }
+  }
+
+  String metrics() throws IOException {
+    try (var body = connect("/metrics").getInputStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  long pid() {
+    return Optional.ofNullable(running)
+        .flatMap(Life::process)
+        .orElseThrow(() -> new IllegalStateException(id + " is down"))
+        .pid();
   }
 
   private HttpURLConnection connect(String path) throws IOException {

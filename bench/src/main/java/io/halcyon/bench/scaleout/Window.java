@@ -1,0 +1,61 @@
+package io.halcyon.bench.scaleout;
+
+import io.halcyon.chaos.cluster.LocalCluster;
+import io.halcyon.chaos.cluster.ServerId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+
+/// The nodes' usage per second over one measured period.
+///
+/// @param aggregated how many nodes got their floor through an aggregator at the end
+record Window(List<NodeUsage> nodes, int aggregated) {
+  private record Sample(NodeUsage totals, long nanos, int aggregated) {}
+
+  /// Waits for `delay`, then measures for `length`. Each node is timed by its own two samples.
+  static Window measure(LocalCluster cluster, Duration delay, Duration length)
+      throws IOException, InterruptedException {
+    elapse(delay);
+    List<Sample> before = sample(cluster);
+    elapse(length);
+    List<Sample> after = sample(cluster);
+    List<NodeUsage> nodes = new ArrayList<>();
+    for (int i = 0; i < before.size(); i++) {
+      double seconds = (after.get(i).nanos() - before.get(i).nanos()) / 1e9;
+      nodes.add(after.get(i).totals().perSecondSince(before.get(i).totals(), seconds));
+    }
+    return new Window(nodes, after.stream().mapToInt(Sample::aggregated).sum());
+  }
+
+  private static void elapse(Duration time) throws InterruptedException {
+    new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private static List<Sample> sample(LocalCluster cluster) throws IOException {
+    List<Sample> samples = new ArrayList<>();
+    for (ServerId node : cluster.servers().stream().filter(ServerId::isNode).toList()) {
+      String metrics = cluster.metrics(node);
+      samples.add(
+          new Sample(
+              NodeUsage.read(Path.of("/proc/" + cluster.pid(node)), metrics),
+              System.nanoTime(),
+              (int) NodeUsage.series(metrics, "halcyon_floor_aggregated").sum()));
+    }
+    return samples;
+  }
+
+  NodeUsage busiest() {
+    return Collections.max(nodes, Comparator.comparingDouble(NodeUsage::cpu));
+  }
+
+  double sum(ToDoubleFunction<NodeUsage> figure) {
+    return nodes.stream().mapToDouble(figure).sum();
+  }
+}

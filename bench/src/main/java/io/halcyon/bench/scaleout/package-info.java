@@ -1,0 +1,7 @@
+/// Measures CPU and messages at one fixed rate while the number of nodes grows. It sees the servers
+/// only through their metrics and `/proc`. Start at {@link
+/// io.halcyon.bench.scaleout.ScaleOutCommand}.
+@NullMarked
+package io.halcyon.bench.scaleout;
+
+import org.jspecify.annotations.NullMarked;
