@@ -113,16 +113,9 @@ public final class ShardSplits {
   /// Returns the ownership record of both halves: {@link #ringAfter} with each run of other shards'
   /// vnodes merged into one.
   static RingRecord ownership(ClusterState state) {
-    Ring ring = ringAfter(state);
-    RingRecord.Builder kept = RingRecord.newBuilder().setEpoch(ring.epoch().value());
-    for (int i = 0; i < ring.size(); i++) {
-      if (i == 0
-          || involves(state, ring.shard(i).value())
-          || involves(state, ring.shard(i - 1).value())) {
-        kept.addTokens(ring.token(i)).addShards(ring.shard(i).value());
-      }
-    }
-    return kept.build();
+    return Rings.ownedPart(
+        Rings.record(ringAfter(state)),
+        Set.of(state.getSplit().getParent(), state.getSplit().getChild()));
   }
 
   static boolean isPublished(ClusterState state) {

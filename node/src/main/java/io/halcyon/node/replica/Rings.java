@@ -3,11 +3,11 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.Epoch;
-import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
 import java.util.List;
+import java.util.Set;
 
 /// Converts rings to and from their stored record.
 public final class Rings {
@@ -28,12 +28,12 @@ public final class Rings {
     return record.build();
   }
 
-  /// Returns a ring that gives a shard the same vnodes, with each run of other shards' vnodes
+  /// Returns a ring that gives some shards the same vnodes, with each run of other shards' vnodes
   /// merged into its first. Its size does not depend on the number of shards.
-  public static RingRecord ownedPart(RingRecord ring, ShardId shard) {
+  public static RingRecord ownedPart(RingRecord ring, Set<Integer> shards) {
     RingRecord.Builder part = ring.toBuilder().clearTokens().clearShards();
     for (int i = 0; i < ring.getTokensCount(); i++) {
-      if (i == 0 || ring.getShards(i) == shard.value() || ring.getShards(i - 1) == shard.value()) {
+      if (i == 0 || shards.contains(ring.getShards(i)) || shards.contains(ring.getShards(i - 1))) {
         part.addTokens(ring.getTokens(i)).addShards(ring.getShards(i));
       }
     }

@@ -13,6 +13,7 @@ import io.halcyon.txn.movement.Tenure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -154,7 +155,8 @@ public final class Tenancy {
     if (tenure().open()) {
       write(tenure().owning(ring.getEpoch()), entry);
     }
-    entry.meta(Ownership.META, Rings.ownedPart(ring, replica.shard()).toByteArray());
+    entry.meta(
+        Ownership.META, Rings.ownedPart(ring, Set.of(replica.shard().value())).toByteArray());
     return null;
   }
 
