@@ -8,7 +8,6 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,35 +20,36 @@ import java.util.function.Predicate;
 
 /// Who has which replicas once the moves under way are over. Not thread-safe.
 final class Layout {
-  /// From the widest to the narrowest: what fails together.
-  private static final List<String> LOCALITIES = List.of("region", "zone", "rack", "host");
-
-  private static final List<String> UNLABELLED = Collections.nCopies(LOCALITIES.size(), "");
+  /// What one node has.
+  private static final class Assigned {
+    int replicas;
+    int leads;
+    final List<ShardRecord> whole = new ArrayList<>();
+  }
 
   private final Set<Long> leaving;
   private final Map<Long, NodeRecord> nodes = new LinkedHashMap<>();
-  private final Map<Long, Integer> load = new LinkedHashMap<>();
-  private final Map<Long, Integer> leads = new LinkedHashMap<>();
-  private final Map<Long, List<String>> localities = new HashMap<>();
+  private final Map<Long, Assigned> assigned = new HashMap<>();
+  private final FailureDomains domains;
   private final List<Long> targets;
   private final List<ShardRecord> settled = new ArrayList<>();
   private final List<ShardRecord> whole = new ArrayList<>();
   private final List<ShardRecord> changeable = new ArrayList<>();
-  private final Map<Long, List<ShardRecord>> wholeByNode = new HashMap<>();
-  private final Map<Integer, Long> spreadBounds = new HashMap<>();
+  // The failure domains of the whole shards; thousands of shards have few distinct ones.
+  private final Set<List<Integer>> wholeDomains = new HashSet<>();
+  private final Map<List<Integer>, Boolean> allowedMoves = new HashMap<>();
 
   /// @param lost nodes that are taken for lost
   Layout(ClusterState state, Set<Long> lost) {
     this.leaving = new HashSet<>(lost);
     for (NodeRecord node : state.getNodesList()) {
       nodes.put(node.getId(), node);
-      localities.put(
-          node.getId(),
-          LOCALITIES.stream().map(label -> node.getLabelsOrDefault(label, "")).toList());
+
       if (node.getDecommissioning()) {
         leaving.add(node.getId());
       }
     }
+    this.domains = new FailureDomains(state.getNodesList());
     this.targets =
         nodes.values().stream()
             .filter(node -> isUp(node.getId()) && !node.getDraining())
@@ -61,9 +61,11 @@ final class Layout {
 
   private void add(ShardRecord shard, boolean splitting) {
     List<Long> hosts = hosts(shard);
-    hosts.forEach(host -> load.merge(host, 1, Integer::sum));
+    for (long host : hosts) {
+      assigned(host).replicas++;
+    }
     if (hasData(shard)) {
-      leads.merge(leader(shard), 1, Integer::sum);
+      assigned(leader(shard)).leads++;
     }
     if (shard.hasMove() || splitting) {
       return;
@@ -75,8 +77,15 @@ final class Layout {
     }
     if (up == hosts.size()) {
       whole.add(shard);
-      hosts.forEach(host -> wholeByNode.computeIfAbsent(host, _ -> new ArrayList<>()).add(shard));
+      wholeDomains.add(domains.of(hosts));
+      for (long host : hosts) {
+        assigned(host).whole.add(shard);
+      }
     }
+  }
+
+  private Assigned assigned(long node) {
+    return assigned.computeIfAbsent(node, _ -> new Assigned());
   }
 
   /// Returns a layout without shards, which is cheap and enough to tell which nodes are up.
@@ -92,7 +101,9 @@ final class Layout {
   /// Returns who will have a replica when the shard's move is over.
   static List<Long> hosts(ShardRecord shard) {
     List<Long> hosts = new ArrayList<>(shard.getReplicasCount() + 1);
-    shard.getReplicasList().forEach(replica -> hosts.add(replica.getNode()));
+    for (int i = 0; i < shard.getReplicasCount(); i++) {
+      hosts.add(shard.getReplicas(i).getNode());
+    }
     if (shard.hasMove()) {
       long to = shard.getMove().getTo();
       if (to != 0 && !hosts.contains(to)) {
@@ -117,7 +128,7 @@ final class Layout {
 
   /// Returns how many shards with data a node is to lead.
   int leads(long node) {
-    return leads.getOrDefault(node, 0);
+    return assigned(node).leads;
   }
 
   /// Returns the shards whose replicas are not being changed.
@@ -133,7 +144,7 @@ final class Layout {
 
   /// Returns those of {@link #whole} that have a replica on a node.
   List<ShardRecord> wholeOn(long node) {
-    return wholeByNode.getOrDefault(node, List.of());
+    return assigned(node).whole;
   }
 
   /// Returns whether a shard can change its members, as far as is known.
@@ -169,7 +180,7 @@ final class Layout {
   }
 
   int load(long node) {
-    return load.getOrDefault(node, 0);
+    return assigned(node).replicas;
   }
 
   /// Returns the best place for one more replica of a shard whose others are on `others`: where it
@@ -190,34 +201,35 @@ final class Layout {
   }
 
   static List<Long> without(Collection<Long> nodes, long removed) {
-    return nodes.stream().filter(node -> node != removed).toList();
+    List<Long> rest = new ArrayList<>(nodes);
+    rest.remove(Long.valueOf(removed));
+    return rest;
   }
 
-  /// Returns how well replicas are spread over regions, zones, racks and hosts: the wider counts
-  /// more. Nodes without a label share it.
+  /// Returns how well replicas are spread over {@link FailureDomains}.
   long spread(Collection<Long> among) {
-    return spread(among, among.size());
+    return domains.spread(domains.of(among));
   }
 
-  /// Returns an upper bound of the spread of so many replicas on nodes that are up.
-  long spreadBound(int replicas) {
-    return spreadBounds.computeIfAbsent(
-        replicas, _ -> spread(nodes.keySet().stream().filter(this::isUp).toList(), replicas));
+  /// Returns those of {@link #whole} whose spread may not be the best.
+  List<ShardRecord> poorlySpread() {
+    List<Integer> up = domains.of(nodes.keySet().stream().filter(this::isUp).toList());
+    Map<Integer, Long> bounds = new HashMap<>();
+    Set<List<Integer>> poor = new HashSet<>(wholeDomains);
+    poor.removeIf(among ->
+        domains.spread(among)
+            == bounds.computeIfAbsent(among.size(), size -> domains.spreadBound(up, size)));
+    return poor.isEmpty()
+        ? List.of()
+        : whole.stream().filter(shard -> poor.contains(domains.of(hosts(shard)))).toList();
   }
 
-  private long spread(Collection<Long> among, int distinctMax) {
-    long sum = 0;
-    List<String> distinct = new ArrayList<>(distinctMax);
-    for (int level = 0; level < LOCALITIES.size(); level++) {
-      distinct.clear();
-      for (Long node : among) {
-        String label = localities.getOrDefault(node, UNLABELLED).get(level);
-        if (distinct.size() < distinctMax && !distinct.contains(label)) {
-          distinct.add(label);
-        }
-      }
-      sum = sum * 16 + Math.min(distinct.size(), 15);
-    }
-    return sum;
+  /// Returns false if every move between two nodes would worsen a shard's spread.
+  boolean mayMove(long from, long to) {
+    return allowedMoves.computeIfAbsent(
+        domains.of(List.of(from, to)),
+        pair ->
+            wholeDomains.stream()
+                .anyMatch(among -> domains.allowsMove(among, pair.getFirst(), pair.getLast())));
   }
 }

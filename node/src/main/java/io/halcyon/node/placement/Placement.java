@@ -161,12 +161,10 @@ public final class Placement {
 
   /// A replica that shares a zone with another moves to a zone that has none.
   private Optional<Move> spread() {
-    for (ShardRecord shard : layout.whole()) {
+    for (ShardRecord shard : layout.poorlySpread()) {
       List<Long> hosts = Layout.hosts(shard);
       long now = layout.spread(hosts);
-      if (now == layout.spreadBound(hosts.size())) {
-        continue;
-      }
+
       for (long host : hosts) {
         List<Long> others = Layout.without(hosts, host);
         Optional<Long> better =
@@ -193,7 +191,7 @@ public final class Placement {
         if (layout.load(from) - layout.load(to) < UNEVEN) {
           break;
         }
-        Optional<Move> move = movable(from, to);
+        Optional<Move> move = layout.mayMove(from, to) ? movable(from, to) : Optional.empty();
         if (move.isPresent()) {
           return move;
         }

@@ -6,6 +6,7 @@ import io.halcyon.core.id.Epoch;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -15,8 +16,10 @@ public final class Rings {
 
   /// @throws IllegalArgumentException if the record is not a valid ring
   public static Ring parse(RingRecord record) {
-    long[] tokens = record.getTokensList().stream().mapToLong(Long::longValue).toArray();
-    int[] shards = record.getShardsList().stream().mapToInt(Integer::intValue).toArray();
+    long[] tokens = new long[record.getTokensCount()];
+    int[] shards = new int[record.getShardsCount()];
+    Arrays.setAll(tokens, record::getTokens);
+    Arrays.setAll(shards, record::getShards);
     return Ring.of(new Epoch(record.getEpoch()), tokens, shards);
   }
 

@@ -7,7 +7,6 @@ import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
@@ -102,7 +101,10 @@ public final class ShardMap {
   }
 
   private static ShardRoute routeOf(ShardRecord record, ShardMap previous) {
-    long[] replicas = record.getReplicasList().stream().mapToLong(ReplicaRecord::getNode).toArray();
+    long[] replicas = new long[record.getReplicasCount()];
+    for (int i = 0; i < replicas.length; i++) {
+      replicas[i] = record.getReplicas(i).getNode();
+    }
     ShardRoute before = previous.route(record.getId());
     if (before == null) {
       return new ShardRoute(record.getId(), replicas, record.getLeaderHint());
