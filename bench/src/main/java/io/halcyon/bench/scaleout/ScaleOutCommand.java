@@ -63,6 +63,7 @@ public final class ScaleOutCommand implements Callable<Integer> {
   /// The layout must stay fixed, although nodes that share cores can seem slow.
   private static final List<String> FIXED_LAYOUT =
       List.of(
+          "node.sharding.split-after=0s",
           "node.placement.balance=false",
           "node.placement.load-after=0s",
           "node.liveness.slow-after=0s");
@@ -222,7 +223,9 @@ public final class ScaleOutCommand implements Callable<Integer> {
   private void report(Phase phase, Window idle) {
     LoadResult load = phase.load();
     String name = load.config().workload().name();
-    double achieved = load.all().perSecond();
+    double achieved =
+        load.perSecond().stream().limit(seconds).mapToLong(Long::longValue).sum()
+            / (double) seconds;
     printUsage(name, phase.window());
     print(" %.0f | %.1f |", achieved, load.all().p50());
     Stream.<ToDoubleFunction<NodeUsage>>of(
