@@ -58,7 +58,7 @@ class FloorAggregationTest {
   @ValueSource(ints = {9, 30, 100})
   void messagesPerWriteAreBoundedUnderLoad(int nodes) {
     start(nodes, BUSY);
-    run(nodes == 9 ? 600 : 4_000 / nodes);
+    run(nodes == 9 ? 1_000 : 4_000 / nodes);
 
     run(100);
 
