@@ -5,6 +5,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.coordinator.Answer;
+import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Change;
@@ -235,6 +236,12 @@ final class TxnOracle {
 
   /// A validation must begin where a shard has last vouched for the key, or before.
   void validates(TxnDriver driver, Request.Refresh refresh) {
+    if (driver.committing() && driver.isolation() == Isolation.SERIALIZABLE) {
+      check(
+          driver.seen().stream().allMatch(seen -> seen.readAt() <= refresh.upTo()),
+          "a commit's validation ends before its snapshot",
+          refresh);
+    }
     Request.Check relied = driver.reliedOn();
     for (Request.Check each : refresh.checks()) {
       if (each.span().isPoint()
