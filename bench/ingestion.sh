@@ -4,7 +4,7 @@
 # Each mode gets a fresh cluster of three nodes and a router, so the servers are cold. The table is that of
 # compare-bulk.sh. The backup has key-value pairs, as in operations.sh; it is made first, and kept for later runs.
 #
-# Environment: ROWS (1000000), KEYS (500000), VALUE_BYTES (1000), SHARDS (3), MODES ("log files"), HALCYON, BENCH_WORK.
+# Environment: ROWS (1000000), KEYS (300000), VALUE_BYTES (1000), SHARDS (3), MODES ("log files"), HALCYON, BENCH_WORK.
 # Needs psql and Linux.
 set -euo pipefail
 shopt -s inherit_errexit
@@ -12,10 +12,9 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/ingestion
 rows=${ROWS:-1000000}
-keys=${KEYS:-500000}
+keys=${KEYS:-300000}
 value_bytes=${VALUE_BYTES:-1000}
 backup=$work/backup-$keys-$value_bytes
-router=127.0.0.1:7400
 
 cluster() { "$halcyon" cluster "$@" --data "$work/cluster"; }
 
@@ -24,11 +23,20 @@ discard() {
   rm -rf "$work/cluster"
 }
 
+start() { # nodes shards
+  cluster start --nodes "$1" --routers 1 --shards "$2" >&2
+  local status
+  status=$(cluster status -o json)
+  pids=$(sed -n 's/.*"pid": *\([0-9]*\).*/\1/p' <<<"$status")
+  router=$(sed -n 's/.*"address": *"\([^"]*\)", *"postgres": *".*/\1/p' <<<"$status")
+  url=postgresql://halcyon@$(sed -n 's/.*"postgres": *"\([^"]*\)".*/\1/p' <<<"$status")/halcyon
+}
+
 make_backup() {
   rm -rf "$backup.partial"
-  cluster start --nodes 1 --routers 1 --shards 3
-  "$halcyon" bench kv --router $router --keys "$keys" --value-bytes "$value_bytes" --steps ycsb-b:1 --warm-up 0 --duration 1
-  "$halcyon" backup create --router $router --to "$backup.partial"
+  start 1 3
+  "$halcyon" bench kv --router "$router" --keys "$keys" --value-bytes "$value_bytes" --steps ycsb-b:1 --warm-up 0 --duration 1
+  "$halcyon" backup create --router "$router" --to "$backup.partial"
   mv "$backup.partial" "$backup"
   discard
 }
@@ -56,12 +64,8 @@ measure() {
     files) unset HALCYON_ROUTER_ADMISSION_INGEST_BYTES_MAX ;;
     *) echo "no such mode: $mode" >&2 && exit 2 ;;
   esac
-  cluster start --nodes 3 --routers 1 --shards "${SHARDS:-3}" >&2
-  local status
-  status=$(cluster status -o json)
-  pids=$(sed -n 's/.*"pid": *\([0-9]*\).*/\1/p' <<<"$status")
-  url=postgresql://halcyon@$(sed -n 's/.*"postgres": *"\([^"][^"]*\)".*/\1/p' <<<"$status")/halcyon
-  step 'restore, MB/s' $((keys * value_bytes / 1000000)) "$halcyon" restore --router $router --from "$backup"
+  start 3 "${SHARDS:-3}"
+  step 'restore, MB/s' $((keys * value_bytes / 1000000)) "$halcyon" restore --router "$router" --from "$backup"
   sql 'CREATE TABLE fact (id int PRIMARY KEY, grp int, dim_id int, x int)'
   step 'COPY, rows/s' "$rows" sql "\\copy fact FROM '$work/fact.tsv'"
   step 'CREATE INDEX, rows/s' "$rows" sql 'CREATE INDEX fact_dim ON fact (dim_id)'
