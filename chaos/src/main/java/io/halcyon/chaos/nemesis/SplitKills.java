@@ -7,6 +7,7 @@ import io.halcyon.chaos.cluster.rpc.NodeViews;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class SplitKills {
 
   /// Each split gets one kill, so that it can finish.
   private int lastChild;
+
+  /// The last victims, as they were registered before the kill.
+  private List<NodeRecord> killed = List.of();
 
   SplitKills(ClusterDriver cluster) {
     this.cluster = cluster;
@@ -58,12 +62,15 @@ public final class SplitKills {
     }
   }
 
-  /// Returns the cluster state as soon as a new split is in progress; empty once `over` holds.
+  /// Returns the cluster state as soon as a new split is in progress and the last victims have
+  /// rejoined; empty once `over` holds.
   public Optional<ClusterState> awaitSplit(NodeViews views, BooleanSupplier over) {
     List<ServerId> asked = nodes();
     while (!over.getAsBoolean()) {
       Optional<ClusterState> state = views.first(asked).map(GetClusterResponse::getState);
-      if (state.filter(each -> each.getSplit().getChild() > lastChild).isPresent()) {
+      if (state
+          .filter(each -> each.getSplit().getChild() > lastChild && victimsAreBack(each))
+          .isPresent()) {
         return state;
       }
       asked = state.map(this::bestInformed).orElse(asked);
@@ -87,6 +94,12 @@ public final class SplitKills {
           case QUORUM -> leaderFirst(views, state, parent).subList(0, 2);
           case SYSTEM_LEADER -> leaderFirst(views, state, Topology.SYSTEM_SHARD).subList(0, 1);
         };
+    killed =
+        state.getNodesList().stream()
+            .filter(node ->
+                node.getLiveness() == NodeRecord.Liveness.ACTIVE
+                    && server(state, node.getId()).anyMatch(victims::contains))
+            .toList();
     Nemesis.elapse(fault.after());
     victims.forEach(cluster::kill);
     boolean during =
@@ -99,6 +112,16 @@ public final class SplitKills {
     victims.forEach(cluster::start);
     return "killed %s %s the split of s%d that creates s%d"
         .formatted(victims, during ? "during" : "just after", parent, lastChild);
+  }
+
+  private boolean victimsAreBack(ClusterState state) {
+    return killed.stream()
+        .allMatch(before ->
+            state.getNodesList().stream()
+                .anyMatch(now ->
+                    now.getId() == before.getId()
+                        && (now.getDecommissioning()
+                            || now.getIncarnation() > before.getIncarnation())));
   }
 
   private List<ServerId> nodes() {

@@ -39,6 +39,9 @@ final class Chaos implements Disturbance {
 
   private static final long GROWTH_CHECK_NANOS = Duration.ofSeconds(3).toNanos();
 
+  private record Healed(
+      NemesisKind kind, Fault fault, io.halcyon.checker.report.Fault times, Topology topology) {}
+
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
   private final AdminClient admin;
@@ -109,11 +112,19 @@ final class Chaos implements Disturbance {
     faults.say("adding " + spec.addedNodes());
     spec.addedNodes().forEach(cluster::start);
     ClusterState state = before;
+    // Waiting for each recovery would let the next splits pass without a kill.
+    List<Healed> recovering = new ArrayList<>();
     try (NodeViews views = new NodeViews(cluster)) {
       while (Growth.missing(state, nodes).isPresent() && problems.isEmpty() && !stop.isNow()) {
-        killIfSplitting(views, probe, faults);
+        killIfSplitting(views, faults).ifPresent(recovering::add);
+        while (!recovering.isEmpty() && isDecided(recovering.getFirst(), probe, faults)) {
+          recovered(recovering.removeFirst(), probe, faults);
+        }
         state = admin.state();
       }
+    }
+    for (Healed healed : recovering) {
+      recovered(healed, probe, faults);
     }
     growth = Optional.of(Growth.summary(before, state));
     Growth.missing(state, nodes)
@@ -121,22 +132,29 @@ final class Chaos implements Disturbance {
     stop.await(AROUND_GROWTH);
   }
 
-  private void killIfSplitting(NodeViews views, Probe probe, FaultLog faults)
+  private Optional<Healed> killIfSplitting(NodeViews views, FaultLog faults)
       throws InterruptedException {
     long until = faults.nowNanos() + GROWTH_CHECK_NANOS;
     Optional<ClusterState> splitting =
         nemesis.splitKills().awaitSplit(views, () -> faults.nowNanos() >= until);
-    if (splitting.isPresent()) {
-      Fault.Split fault = plan.split();
-      long number = faults.begins(fault.describe());
-      faults.say(nemesis.splitKills().kill(views, splitting.get(), fault));
-      recovered(
-          new FaultPlan.Planned(NemesisKind.SPLIT, fault),
-          faults.healed(number),
-          admin.topology(),
-          probe,
-          faults);
+    if (splitting.isEmpty()) {
+      return Optional.empty();
     }
+    Fault.Split fault = plan.split();
+    long number = faults.begins(fault.describe());
+    faults.say(nemesis.splitKills().kill(views, splitting.get(), fault));
+    return Optional.of(
+        new Healed(NemesisKind.SPLIT, fault, faults.healed(number), admin.topology()));
+  }
+
+  /// Returns whether {@link #recovered} would return at once.
+  private boolean isDecided(Healed healed, Probe probe, FaultLog faults) {
+    long since = healed.times().toNanos();
+    return probe.stuck(since).isEmpty() || !patienceLeft(since, faults).isPositive();
+  }
+
+  private Duration patienceLeft(long sinceNanos, FaultLog faults) {
+    return spec.recoveryPatience().minusNanos(faults.nowNanos() - sinceNanos);
   }
 
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
@@ -157,24 +175,17 @@ final class Chaos implements Disturbance {
     }
     boolean available =
         recovered(
-            new FaultPlan.Planned(planned.kind(), fault),
-            faults.healed(number),
-            topology,
-            probe,
-            faults);
+            new Healed(planned.kind(), fault, faults.healed(number), topology), probe, faults);
     boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
     return available && (impatient || ready("after: " + fault.describe()));
   }
 
   /// Waits until the cluster is available after a fault, and records what the fault cost.
-  private boolean recovered(
-      FaultPlan.Planned planned,
-      io.halcyon.checker.report.Fault done,
-      Topology topology,
-      Probe probe,
-      FaultLog faults)
+  private boolean recovered(Healed healed, Probe probe, FaultLog faults)
       throws InterruptedException {
-    Fault fault = planned.fault();
+    Fault fault = healed.fault();
+    io.halcyon.checker.report.Fault done = healed.times();
+    Topology topology = healed.topology();
     boolean available = available(probe, done.toNanos(), "after: " + fault.describe(), faults);
     List<Sample> calls = probe.samples();
     long now = faults.nowNanos();
@@ -182,7 +193,7 @@ final class Chaos implements Disturbance {
     ShardStalls stalls =
         ShardStalls.of(impact, topology, probe.lanes(), calls, done.fromNanos(), now);
     Outage outage =
-        Outage.of(planned.kind().title(), done, calls, probe.lanes().size(), now, stalls);
+        Outage.of(healed.kind().title(), done, calls, probe.lanes().size(), now, stalls);
     outages.add(outage);
     if (available) {
       faults.say(
@@ -211,7 +222,7 @@ final class Chaos implements Disturbance {
 
   private boolean available(Probe probe, long sinceNanos, String when, FaultLog faults)
       throws InterruptedException {
-    if (probe.awaitFlow(sinceNanos, spec.recoveryPatience())) {
+    if (probe.awaitFlow(sinceNanos, patienceLeft(sinceNanos, faults))) {
       return true;
     }
     String problem =

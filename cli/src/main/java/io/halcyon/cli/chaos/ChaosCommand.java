@@ -80,7 +80,7 @@ import picocli.CommandLine.Spec;
       "  halcyon chaos --nemesis partition --workload bank,register --nodes 5",
       "  halcyon chaos --nemesis isolate-leader,loss --time 90s",
       "  halcyon chaos --nemesis power --disks btrfs",
-      "  halcyon chaos --shards 1 --grow-to 6 --rate 5",
+      "  halcyon chaos --shards 1 --grow-to 6 --workload bank,feed",
       "  halcyon chaos --backend local --nemesis kill,pause --report /tmp/chaos"
     })
 public final class ChaosCommand implements Callable<Integer> {

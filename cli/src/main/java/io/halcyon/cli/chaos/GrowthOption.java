@@ -58,7 +58,7 @@ final class GrowthOption {
 
   List<String> withDefaults(List<String> settings) {
     return isGiven() && settings.stream().noneMatch(setting -> setting.startsWith(SPLIT_AFTER))
-        ? Stream.concat(settings.stream(), Stream.of(SPLIT_AFTER + "10s")).toList()
+        ? Stream.concat(settings.stream(), Stream.of(SPLIT_AFTER + "3s")).toList()
         : settings;
   }
 
