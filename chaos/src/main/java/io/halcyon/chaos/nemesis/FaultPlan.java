@@ -90,6 +90,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   private final List<ServerId> routers;
   private final List<NemesisKind> kinds;
   private final List<NemesisKind> round = new ArrayList<>();
+  private final List<Fault.Split.Victim> splitVictims = new ArrayList<>();
 
   /// @param kinds of the faults, at least one
   /// @throws IllegalArgumentException if there are too few servers for one of them
@@ -216,12 +217,14 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     };
   }
 
-  /// Returns the next kill during a split, outside the rounds.
+  /// Returns the next kill during a split, outside the rounds. Each kind of victim has its turn.
   public Fault.Split split() {
-    Fault.Split.Victim[] victims = Fault.Split.Victim.values();
+    if (splitVictims.isEmpty()) {
+      splitVictims.addAll(List.of(Fault.Split.Victim.values()));
+    }
     return new Fault.Split(
         random.nextInt(Integer.MAX_VALUE),
-        victims[random.nextInt(victims.length)],
+        splitVictims.remove(random.nextInt(splitVictims.size())),
         Duration.ofMillis(random.nextInt(SPLIT_MILLIS)),
         down());
   }
