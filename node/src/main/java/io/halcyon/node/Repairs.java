@@ -7,6 +7,7 @@ import io.halcyon.node.repair.ReplicaRepair;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.raftstorage.engine.ReadErrors;
+import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Repairs {
   private static final Logger log = LoggerFactory.getLogger(Repairs.class);
   private static final long REOPEN_PAUSE_MILLIS = 3_000;
+  private static final int MOVE_NEWS_SECONDS = 15;
 
   /// In place of a failure that is being dealt with.
   private static final Failure TAKEN = new Failure.Internal("taken");
@@ -84,7 +86,11 @@ final class Repairs {
 
   /// Reports a replica that is out of service, and brings it back unless it has met a bug.
   void failed(ShardId shard, Failure failure) {
-    resources.replicaFailed(shard, failure);
+    if (Removals.mayExplain(shard, failure)) {
+      resources.background().execute(() -> reportUnlessMoved(shard, failure));
+    } else {
+      resources.replicaFailed(shard, failure);
+    }
     health.failed(shard, failure);
     resources.metrics().replica(shard).stopped();
     if (failure instanceof Failure.Corrupted) {
@@ -95,6 +101,27 @@ final class Repairs {
     if (!node.closed() && failures.put(shard, failure) == null) {
       resources.background().execute(() -> bringBack(shard));
     }
+  }
+
+  /// A node may hear of a replica's move from the Raft group before its cluster state shows it,
+  /// above all after a restart.
+  private void reportUnlessMoved(ShardId shard, Failure failure) {
+    try {
+      for (int waited = 0; !unwanted(shard) && !isMovingAway(shard); waited++) {
+        if (waited == MOVE_NEWS_SECONDS) {
+          resources.replicaFailed(shard, failure);
+          return;
+        }
+        new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isMovingAway(ShardId shard) {
+    long self = node.identity().node().value();
+    return resources.view().shard(shard).filter(s -> s.getMove().getFrom() == self).isPresent();
   }
 
   /// Returns the shards whose replicas here are being brought back.

@@ -13,6 +13,7 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.LogStatus;
+import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.bound.LogBound;
@@ -253,7 +254,7 @@ public final class Replica {
     if (problem == null) {
       problem = failure;
       leader = null;
-      log.atError()
+      (Removals.mayExplain(shard, failure) ? log.atWarn() : log.atError())
           .addKeyValue("shard", shard)
           .addKeyValue("failure", failure.message())
           .log("replica stopped");

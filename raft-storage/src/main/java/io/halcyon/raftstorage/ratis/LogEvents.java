@@ -6,6 +6,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
+import io.halcyon.raftstorage.log.Removals;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ final class LogEvents {
 
   /// Tells of the failure, and of the lost leadership before it; nothing is told afterwards.
   void failed(Failure failure) {
-    log.atError()
+    (Removals.mayExplain(shard, failure) ? log.atWarn() : log.atError())
         .addKeyValue("shard", shard)
         .addKeyValue("failure", failure.message())
         .log("replica stopped itself");

@@ -10,6 +10,7 @@ import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.log.CheckpointSource;
+import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -197,7 +198,7 @@ final class ReplicaTasks {
   /// Returns why Ratis closed a replica that nobody asked it to close.
   Failure closedByItself(ShardId shard, @Nullable RaftStorage storage, boolean member) {
     if (!member) {
-      return new Failure.Internal("the replica of " + shard + " was removed from its group");
+      return Removals.certain(shard);
     }
     if (storage != null) {
       try {
@@ -211,9 +212,6 @@ final class ReplicaTasks {
         return new Failure.Unavailable("the log of " + shard + " cannot be read: " + e);
       }
     }
-    return new Failure.Unavailable(
-        "Raft closed the replica of "
-            + shard
-            + ": it was removed from its group while it was away, has paused for long, or had an error");
+    return Removals.possible(shard);
   }
 }
