@@ -1,10 +1,10 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.SqlArray;
-import java.util.HashSet;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds values in arrays by their hashes. One array is mostly asked for all rows, so the last is
@@ -17,7 +17,7 @@ final class Members {
   private @Nullable Known known;
 
   /// @param hasNull whether an element is NULL
-  private record Known(@Nullable Object[] elements, Set<GroupKey> values, boolean hasNull) {}
+  private record Known(@Nullable Object[] elements, KeyNumbers values, boolean hasNull) {}
 
   Members(SqlType type) {
     this.type = List.of(type);
@@ -28,23 +28,45 @@ final class Members {
   }
 
   /// Returns whether a value equals an element; null if that is unknown.
-  @SuppressWarnings("ReferenceEquality") // The same array, not one that looks alike.
   @Nullable Boolean has(SqlArray array, Object value) {
-    Known now = known;
-    if (now == null || now.elements() != array.elements()) {
-      now = known(array);
-      known = now;
-    }
-    return now.values().contains(key(value)) ? (Boolean) true : now.hasNull() ? null : false;
+    Known now = known(array);
+    return now.values().find(key(value)) != KeyNumbers.NONE
+        ? (Boolean) true
+        : now.hasNull() ? null : false;
   }
 
+  /// Returns for a whole column whether each value is an element, or is none; null unless the
+  /// values are integers and no element is NULL.
+  @Nullable Vector hasEach(SqlArray array, Vector values, boolean negated) {
+    Known now = known(array);
+    int[] found = now.hasNull() ? null : now.values().findIntegers(List.of(values), values.size());
+    if (found == null) {
+      return null;
+    }
+    boolean[] results = new boolean[found.length];
+    for (int row = 0; row < found.length; row++) {
+      results[row] = (found[row] != KeyNumbers.NONE) != negated;
+    }
+    return new BooleanVector(results, results.length, values.nulls());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The same array, not one that looks alike.
   private Known known(SqlArray array) {
-    Set<GroupKey> values = new HashSet<>();
+    Known now = known;
+    if (now == null || now.elements() != array.elements()) {
+      now = index(array);
+      known = now;
+    }
+    return now;
+  }
+
+  private Known index(SqlArray array) {
+    KeyNumbers values = new KeyNumbers();
     boolean hasNull = false;
     for (Object element : array.elements()) {
       if (element == null) {
         hasNull = true;
-      } else {
+      } else if (values.find(key(element)) == KeyNumbers.NONE) {
         values.add(key(element));
       }
     }

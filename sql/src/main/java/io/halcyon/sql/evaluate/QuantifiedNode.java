@@ -28,6 +28,17 @@ record QuantifiedNode(
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Vector lefts = left.evaluate(batch, context);
     Vector arrays = array.evaluate(batch, context);
+    if (members != null
+        && strict
+        && array instanceof ConstantNode
+        && batch.size() >= SHARED_ROWS_MIN
+        && arrays.get(0) instanceof SqlArray constant
+        && constant.size() > 0) {
+      Vector found = members.hasEach(constant, lefts, all);
+      if (found != null) {
+        return found;
+      }
+    }
     VectorBuilder result = new VectorBuilder(Carrier.BOOLEAN, batch.size());
     // A table of its members is worth making of a short array, too, if many rows have the same.
     boolean shared =
