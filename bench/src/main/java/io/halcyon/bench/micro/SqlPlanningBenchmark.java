@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /// Planning a statement: all that a router does before it asks a shard. Queries are opened, and
-/// closed before their first row is read (docs/internals/sql-execution.md#plan-cache).
+/// closed before their first row is read (docs/internals/optimizer.md#plan-cache).
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

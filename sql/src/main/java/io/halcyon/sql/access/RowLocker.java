@@ -2,12 +2,9 @@ package io.halcyon.sql.access;
 
 import io.halcyon.sql.value.Batch;
 import java.util.BitSet;
-import java.util.List;
 
 /// Locks rows of one table that a statement has read. Owned by the session's thread.
 public interface RowLocker {
-  /// Returns the columns by which it finds a row, by their indexes in the relation.
-  List<Integer> keyColumns();
 
   /// Locks rows, which are as wide as the relation.
   Locked lock(Batch rows);

@@ -1,17 +1,24 @@
 package io.halcyon.sql.access;
 
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.statistics.TableProfile;
 import java.util.List;
 import java.util.function.DoublePredicate;
 
 /// Where the executor gets rows of tables: the port that the table layer implements. One instance
 /// serves the statements of one transaction, on its thread.
-public interface Tables {
+public interface Tables extends TableMetadata {
   /// For queries that read no tables.
   Tables NONE =
       new Tables() {
+        @Override
+        public TableProfile profile(RelationDescriptor relation) {
+          throw new IllegalStateException("there are no tables");
+        }
+
         @Override
         public List<AccessPath> paths(TableAccess access) {
           throw new IllegalStateException("there are no tables");
@@ -27,21 +34,6 @@ public interface Tables {
           throw new IllegalStateException("there are no tables");
         }
       };
-
-  /// Returns the ways to do an access, the cheapest first; at least one.
-  List<AccessPath> paths(TableAccess access);
-
-  /// Returns whether it does no harm to read rows that are not wanted: who also writes may lose to
-  /// a change of any of them.
-  default boolean readsFreely() {
-    return false;
-  }
-
-  /// Returns which of an access's conditions bound what is read; the others are checked on each
-  /// row.
-  ///
-  /// @param path one of {@link #paths} for this access
-  List<BoundExpression> bounding(TableAccess access, AccessPath path);
 
   /// Reads.
   ///
@@ -71,17 +63,6 @@ public interface Tables {
   default BatchSource openRanked(
       TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
     return open(access, path, context);
-  }
-
-  /// Returns whether rows are locked that have such a lock, so that it matters which.
-  default boolean takes(TableAccess.RowLock lock) {
-    return false;
-  }
-
-  /// Returns whether an access had better lock its rows itself as it reads them. It then locks no
-  /// more than `rowsMax`, all of which meet its conditions.
-  default boolean locksOnRead(TableAccess access) {
-    return false;
   }
 
   /// Returns what locks the candidates of an access with a deferred lock.

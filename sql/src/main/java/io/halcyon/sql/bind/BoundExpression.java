@@ -74,6 +74,13 @@ public sealed interface BoundExpression {
   /// `$number`.
   record Parameter(Position at, SqlType type, int modifier, int number) implements Leaf {}
 
+  /// A value that an operator supplies when it opens its input, such as the keys of a lookup join.
+  /// It occurs only in plans.
+  ///
+  /// @param expectedValues how many distinct values it is expected to select; 0 if unknown
+  record RuntimeValue(Position at, SqlType type, int modifier, int slot, int expectedValues)
+      implements Leaf {}
+
   /// The value that an enclosing `Case` or `ElementConversion` provides: `slot` names which.
   record Placeholder(Position at, SqlType type, int modifier, int slot) implements Leaf {}
 

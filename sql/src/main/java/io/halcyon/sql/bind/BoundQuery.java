@@ -89,7 +89,7 @@ public sealed interface BoundQuery {
       return of(Kind.INNER, left, right, null, false);
     }
 
-    static Join of(
+    public static Join of(
         Kind kind,
         BoundQuery left,
         BoundQuery right,
@@ -194,11 +194,12 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// The rows that the last round of a recursion has made. Its identity tells recursions apart.
+  /// A work table: the last round of a recursion, or the outer rows of a decorrelated subquery. Its
+  /// identity tells work tables apart.
   final class Working implements BoundQuery {
     private final List<OutputColumn> columns;
 
-    Working(List<OutputColumn> columns) {
+    public Working(List<OutputColumn> columns) {
       this.columns = List.copyOf(columns);
     }
 

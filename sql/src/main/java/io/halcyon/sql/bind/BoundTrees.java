@@ -6,6 +6,7 @@ import io.halcyon.sql.function.Function;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -303,8 +304,15 @@ public final class BoundTrees {
   /// Returns an expression over rows that have `offset` columns more in front; less, if that is
   /// negative.
   public static BoundExpression shift(BoundExpression expression, int offset) {
+    return offset == 0 ? expression : remap(expression, index -> index + offset);
+  }
+
+  /// Returns an expression over rows whose columns are in other places.
+  public static BoundExpression remap(BoundExpression expression, IntUnaryOperator place) {
     if (expression instanceof BoundExpression.Column column) {
-      return column.levelsUp() == 0 ? shifted(column, offset) : column;
+      return column.levelsUp() == 0
+          ? shifted(column, place.applyAsInt(column.index()) - column.index())
+          : column;
     }
     if (expression instanceof BoundExpression.Subquery subquery) {
       return OuterReferences.in(subquery.query())
@@ -312,11 +320,11 @@ public final class BoundTrees {
               subquery,
               (inner, levels) ->
                   inner instanceof BoundExpression.Column column && column.levelsUp() == levels
-                      ? shifted(column, offset)
+                      ? shifted(column, place.applyAsInt(column.index()) - column.index())
                       : null)
           : subquery;
     }
-    return replaceChildren(expression, child -> shift(child, offset));
+    return replaceChildren(expression, child -> remap(child, place));
   }
 
   private static BoundExpression shifted(BoundExpression.Column column, int offset) {
@@ -417,5 +425,15 @@ public final class BoundTrees {
           Stream.concat(rows.equalities().stream(), rows.comparisons().stream()).toList();
       default -> List.of();
     };
+  }
+
+  /// Returns an expression that finds the columns of the nearest outer row in its own row instead.
+  public static BoundExpression inlineOuterRow(BoundExpression expression, IntUnaryOperator place) {
+    InnerRewriting.Change change =
+        (inner, levels) ->
+            inner instanceof BoundExpression.Column column && column.levelsUp() == levels + 1
+                ? raise(shifted(column, place.applyAsInt(column.index()) - column.index()), -1)
+                : null;
+    return InnerRewriting.rewriteExpression(expression, change);
   }
 }

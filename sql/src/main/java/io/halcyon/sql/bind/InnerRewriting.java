@@ -28,6 +28,10 @@ final class InnerRewriting {
     return new InnerRewriting(change).subquery(subquery, 0);
   }
 
+  static BoundExpression rewriteExpression(BoundExpression expression, Change change) {
+    return new InnerRewriting(change).expression(expression, 0);
+  }
+
   static BoundQuery rewrite(BoundQuery query, Change change) {
     return new InnerRewriting(change).query(query, 1);
   }

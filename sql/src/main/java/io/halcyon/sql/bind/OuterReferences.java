@@ -1,6 +1,9 @@
 package io.halcyon.sql.bind;
 
 import java.util.BitSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Tells whether queries and expressions look at the rows around them. Stateless.
 public final class OuterReferences {
@@ -35,28 +38,36 @@ public final class OuterReferences {
   /// Returns the columns that a query looks at of the row right around it.
   public static BitSet columns(BoundQuery query) {
     BitSet found = new BitSet();
-    collect(query, 1, found);
+    collect(query, 1, column -> found.set(column.index()));
     return found;
   }
 
   /// Returns the columns that an expression of a query looks at of the row right around the query.
   public static BitSet columns(BoundExpression expression) {
     BitSet found = new BitSet();
-    collect(expression, 1, found);
+    collect(expression, 1, column -> found.set(column.index()));
     return found;
   }
 
-  private static void collect(BoundQuery query, int level, BitSet found) {
+  /// Returns a reference to each of the {@link #columns(BoundQuery)} of a query, by index.
+  public static NavigableMap<Integer, BoundExpression.Column> references(BoundQuery query) {
+    NavigableMap<Integer, BoundExpression.Column> found = new TreeMap<>();
+    collect(query, 1, column -> found.put(column.index(), column));
+    return found;
+  }
+
+  private static void collect(BoundQuery query, int level, Consumer<BoundExpression.Column> found) {
     QueryParts.expressions(query).forEach(expression -> collect(expression, level, found));
     QueryParts.inputs(query)
         .forEach(input -> collect(input.query(), level + input.levels(), found));
   }
 
-  private static void collect(BoundExpression expression, int level, BitSet found) {
+  private static void collect(
+      BoundExpression expression, int level, Consumer<BoundExpression.Column> found) {
     switch (expression) {
       case BoundExpression.Column column -> {
         if (column.levelsUp() == level) {
-          found.set(column.index());
+          found.accept(column);
         }
       }
       case BoundExpression.Subquery subquery -> collect(subquery.query(), level + 1, found);

@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What queries consist of: their own expressions, and the queries that they read. Stateless.
-final class QueryParts {
+public final class QueryParts {
   private QueryParts() {}
 
   /// A query that another one reads.
   ///
   /// @param levels how many rows more it has around it: 1 if it is run for each row of its
   ///   neighbour, else 0
-  record Input(BoundQuery query, int levels) {}
+  public record Input(BoundQuery query, int levels) {}
 
-  static List<Input> inputs(BoundQuery query) {
+  public static List<Input> inputs(BoundQuery query) {
     return switch (query) {
       case BoundQuery.Join join ->
           List.of(new Input(join.left(), 0), new Input(join.right(), join.lateral() ? 1 : 0));
@@ -49,7 +49,7 @@ final class QueryParts {
     return List.of(new Input(left, 0), new Input(right, 0));
   }
 
-  static List<BoundExpression> expressions(BoundQuery query) {
+  public static List<BoundExpression> expressions(BoundQuery query) {
     return switch (query) {
       case BoundQuery.Rows rows -> rows.rows().stream().flatMap(List::stream).toList();
       case BoundQuery.FunctionScan scan -> scan.calls();

@@ -1,9 +1,6 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.runtime.Randomness;
-import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
@@ -14,7 +11,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.statistics.ColumnStatistics;
@@ -22,7 +18,6 @@ import io.halcyon.sql.statistics.Sample;
 import io.halcyon.sql.statistics.StatisticsCache;
 import io.halcyon.sql.statistics.StatisticsStore;
 import io.halcyon.sql.statistics.TableStatistics;
-import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -194,21 +189,9 @@ final class AnalyzeRunner {
   private TableStatistics analyze(
       TableDescriptor table, List<Integer> columns, EngineTransaction look) {
     RelationDescriptor relation = table.relation(look.snapshot().schemaName(table.schema()));
-    TableAccess access = new TableAccess(relation, columns, List.of(), Long.MAX_VALUE, null);
-    Sample sample = new Sample(Randomness.seeded(table.id()));
-    try (BatchSource rows =
-        look.tables()
-            .open(
-                access,
-                look.tables().paths(access).getFirst().inAnyOrder(),
-                Executor.contextWithoutTables(context))) {
-      for (@Nullable Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        if (cancelled.getAsBoolean()) {
-          throw SqlError.cancelled();
-        }
-        sample.add(batch);
-      }
-    }
+    Sample sample =
+        new TableSampler(look.tables(), context, cancelled)
+            .sample(relation, columns, engine.storage().level() >= TableSampler.AT_SHARDS_LEVEL);
     Map<Integer, ColumnStatistics> found = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       int ordinal = columns.get(i);

@@ -14,7 +14,8 @@ import io.halcyon.sql.catalog.ObjectIds;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
+import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
@@ -515,8 +516,9 @@ public final class EngineTransaction {
   }
 
   /// Returns what runs a statement's queries, over stored tables and system tables.
-  Executor executor(Tables stored, MemoryBudget budget, @Nullable PlanRecorder recorder) {
-    return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, recorder);
+  Executor executor(
+      Tables stored, MemoryBudget budget, PlanCache plans, @Nullable ExecutionProfile profile) {
+    return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, plans, profile);
   }
 
   public StoredTables tables() {

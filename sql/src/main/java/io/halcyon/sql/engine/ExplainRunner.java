@@ -1,64 +1,67 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.plan.PlanNode;
-import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
+import io.halcyon.sql.plan.explain.OperatorProfile;
+import io.halcyon.sql.plan.explain.PlanDescriber;
+import io.halcyon.sql.plan.explain.PlanNode;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.value.Batch;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Runs one `EXPLAIN`: opens what is explained and, with `ANALYZE`, runs it, effects included.
+/// Runs one `EXPLAIN`: plans the statement and, with `ANALYZE`, runs that plan, side effects
+/// included.
+
 final class ExplainRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
-  private final PlanRecorder recorder;
+  private final PlanDescriber describer;
   private final PhysicalClock clock;
-  private final IdentityHashMap<BoundQuery.Changed, PlanNode> changes = new IdentityHashMap<>();
+  private final IdentityHashMap<BoundChange, OperatorProfile> changes = new IdentityHashMap<>();
 
-  /// @param executor that tells the recorder
+  /// @param profile the one that the executor fills
   ExplainRunner(
       EngineTransaction transaction,
       Executor executor,
       EvaluationContext context,
-      PlanRecorder recorder,
+      ExecutionProfile profile,
       PhysicalClock clock) {
     this.transaction = transaction;
     this.executor = executor;
     this.context = context;
-    this.recorder = recorder;
+    this.describer = new PlanDescriber(executor.optimizer(), profile, context);
     this.clock = clock;
   }
 
   Rows run(PreparedStatement explained, Explainer.Options options) {
-    Supplier<Traffic> traffic = transaction.storage().meter();
-    Explainer.Measured measured =
+    if (options.analyze() && explained.changesRows()) {
+      WriteAccess.require(transaction, explained.statement());
+    }
+    Batch rows =
         switch (explained.meaning()) {
-          case PreparedStatement.OfQuery(var query, var changes) -> {
-            if (options.analyze() && !changes.isEmpty()) {
-              WriteAccess.require(transaction, explained.statement());
-            }
-            yield query(query, changes, options.analyze());
-          }
-          case PreparedStatement.OfChange(var change, var beside) -> {
-            if (options.analyze()) {
-              WriteAccess.require(transaction, explained.statement());
-            }
-            yield change(change, beside, options.analyze());
-          }
-          case PreparedStatement.OfTableAs(_, var query, var changes) -> {
+          case PreparedStatement.OfQuery(var query, var beside) ->
+              explain(query, null, beside, explained.columns(), options);
+          case PreparedStatement.OfChange(var change, var beside) ->
+              explain(change.source(), change, beside, explained.columns(), options);
+          case PreparedStatement.OfTableAs(_, var query, var beside) -> {
             if (options.analyze()) {
               throw SqlError.unsupported("EXPLAIN ANALYZE of CREATE TABLE AS");
             }
-            yield query(query, changes, false);
+            yield explain(query, null, beside, explained.columns(), options);
           }
           case PreparedStatement.OfSchema _,
               PreparedStatement.OfLock _,
@@ -68,47 +71,72 @@ final class ExplainRunner {
               PreparedStatement.OfExplain _ ->
               throw SqlError.unsupported("EXPLAIN of this statement");
         };
-    return Outcome.of(
-        "EXPLAIN",
-        options.columns(),
-        List.of(
-            Explainer.rows(
-                recorder.root(), explained.columns(), options, measured, traffic.get())));
+    return Outcome.of("EXPLAIN", options.columns(), List.of(rows));
   }
 
-  private Explainer.Measured query(
-      BoundQuery query, List<BoundQuery.Changed> changes, boolean analyze) {
+  /// @param change the DML whose source the query is; null if the query is the statement
+  private Batch explain(
+      BoundQuery query,
+      @Nullable BoundChange change,
+      List<BoundQuery.Changed> beside,
+      List<OutputColumn> output,
+      Explainer.Options options) {
+    Supplier<Traffic> traffic = transaction.storage().meter();
     long begun = clock.monotonicNanos();
-    long planned;
-    if (!changes.isEmpty()) {
-      // Known before it runs, as it may never be read.
-      executor.open(query, context).close();
-      recorder.enterTop();
-      beside(changes);
-      recorder.leave();
+    PhysicalPlan plan = executor.optimizer().statement(query, context);
+    long planned = clock.monotonicNanos();
+    if (options.analyze()) {
+      execute(query, change, beside);
     }
-    try (BatchSource rows = statement(changes).open(query)) {
-      planned = clock.monotonicNanos();
-      while (analyze && rows.next() != null) {
+    Explainer.Measured measured =
+        new Explainer.Measured(planned - begun, clock.monotonicNanos() - planned);
+    List<PlanNode> others =
+        Lists.map(
+            beside,
+            each ->
+                PlanNode.heading(
+                    "CTE " + each.name(), List.of(describe(each.change(), List.of()))));
+    PlanNode root =
+        change == null ? describer.describe(plan).over(others) : describe(change, others);
+    return Explainer.rows(root, output, options, measured, traffic.get());
+  }
+
+  private void execute(
+      BoundQuery query, @Nullable BoundChange change, List<BoundQuery.Changed> beside) {
+    ChangingStatement statement =
+        new ChangingStatement(
+            transaction,
+            executor,
+            context,
+            beside,
+            (changed, making) -> timed(changed.change(), making));
+    if (change != null) {
+      timed(change, () -> statement.run(change).close());
+      return;
+    }
+    try (BatchSource rows = statement.open(query)) {
+      while (rows.next() != null) {
         // Only to run it.
       }
     }
-    return new Explainer.Measured(planned - begun, clock.monotonicNanos() - planned);
   }
 
-  private ChangingStatement statement(List<BoundQuery.Changed> beside) {
-    return new ChangingStatement(
-        transaction,
-        executor,
-        context,
-        beside,
-        (changed, making) -> {
-          PlanNode node = Objects.requireNonNull(changes.get(changed));
-          long begun = clock.monotonicNanos();
-          node.asked();
-          making.run();
-          node.gave(0, clock.monotonicNanos() - begun);
-        });
+  private void timed(BoundChange change, Runnable making) {
+    long begun = clock.monotonicNanos();
+    profile(change).asked();
+    making.run();
+    profile(change).gave(0, clock.monotonicNanos() - begun);
+  }
+
+  private OperatorProfile profile(BoundChange change) {
+    return changes.computeIfAbsent(change, _ -> new OperatorProfile());
+  }
+
+  private PlanNode describe(BoundChange change, List<PlanNode> beside) {
+    PhysicalPlan source = executor.optimizer().statement(change.source(), context);
+    return new PlanNode(name(change), source, profile(change), Map.of(), beside)
+        .over(List.of(describer.describe(source)))
+        .over(describer.subPlans(change.computed()));
   }
 
   private static String name(BoundChange change) {
@@ -120,34 +148,5 @@ final class ExplainRunner {
           case BoundChange.Merge _ -> "Merge";
         };
     return word + " on " + change.target().relation().name();
-  }
-
-  /// Opens what changes within `WITH` read.
-  private void beside(List<BoundQuery.Changed> beside) {
-    for (BoundQuery.Changed changed : beside) {
-      recorder.enterNamed("CTE " + changed.name());
-      changes.put(changed, recorder.enterNamed(name(changed.change())));
-      executor.open(changed.change().source(), context).close();
-      recorder.leave();
-      recorder.leave();
-    }
-  }
-
-  private Explainer.Measured change(
-      BoundChange change, List<BoundQuery.Changed> beside, boolean analyze) {
-    long begun = clock.monotonicNanos();
-    PlanNode node = recorder.enterNamed(name(change));
-    beside(beside);
-    long planned = begun;
-    if (analyze) {
-      node.asked();
-      statement(beside).run(change).close();
-      node.gave(0, clock.monotonicNanos() - begun);
-    } else {
-      executor.open(change.source(), context).close();
-      planned = clock.monotonicNanos();
-    }
-    recorder.leave();
-    return new Explainer.Measured(planned - begun, clock.monotonicNanos() - planned);
   }
 }

@@ -4,13 +4,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.plan.PlanNode;
+import io.halcyon.sql.plan.explain.OperatorProfile;
+import io.halcyon.sql.plan.explain.PlanNode;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -141,25 +144,19 @@ final class Explainer {
   ///
   /// @param output the columns that the statement returns
   static Batch rows(
-      PlanNode root,
+      PlanNode plan,
       List<OutputColumn> output,
       Options options,
       Measured measured,
       Traffic traffic) {
-    if (options.verbose() && !output.isEmpty() && !root.inputs().isEmpty()) {
-      root.inputs()
-          .getFirst()
-          .details()
-          .put(OUTPUT, output.stream().map(OutputColumn::name).toList());
-    }
+    PlanNode root =
+        options.verbose() ? plan.with(OUTPUT, Lists.map(output, OutputColumn::name)) : plan;
     List<@Nullable Object[]> rows = new ArrayList<>();
     if (options.json()) {
       rows.add(new @Nullable Object[] {json(root, options, measured, traffic)});
     } else {
       List<String> lines = new ArrayList<>();
-      for (PlanNode node : root.inputs()) {
-        text(node, options, 0, lines);
-      }
+      text(root, options, 0, lines);
       if (options.summary()) {
         lines.add(time("Planning Time: %.3f ms", measured.planningNanos()));
         if (options.analyze()) {
@@ -191,23 +188,28 @@ final class Explainer {
     return String.format(Locale.ROOT, format, nanos / NANOS);
   }
 
-  private static long perLoop(long all, PlanNode node) {
+  private static long perLoop(long all, OperatorProfile node) {
     return Math.round((double) all / Math.max(1, node.loops()));
   }
 
   private static void text(PlanNode node, Options options, int depth, List<String> lines) {
-    String name = String.valueOf(node.name());
-    boolean subPlan =
-        name.startsWith("SubPlan") || (name.startsWith("CTE ") && !name.startsWith("CTE Scan"));
+    PhysicalPlan plan = node.plan();
     String indent = depth == 0 ? "" : "      ".repeat(depth - 1) + "  ";
     StringBuilder line = new StringBuilder(indent);
-    line.append(depth == 0 || subPlan ? "" : "->  ").append(node.name());
-    if (!subPlan) {
+    line.append(depth == 0 || plan == null ? "" : "->  ").append(node.name());
+    if (plan != null) {
       if (options.costs()) {
-        line.append("  (rows=").append(Math.max(1, Math.round(node.estimate()))).append(')');
+        line.append(
+            String.format(
+                Locale.ROOT,
+                "  (cost=%.2f..%.2f rows=%d width=%d)",
+                plan.cost().startup(),
+                plan.cost().total(),
+                Math.round(plan.rows()),
+                plan.width()));
       }
       if (options.analyze()) {
-        line.append(actual(node, options));
+        line.append(actual(node.actual(), options));
       }
     }
     lines.add(line.toString());
@@ -218,7 +220,7 @@ final class Explainer {
     node.inputs().forEach(input -> text(input, options, depth + 1, lines));
   }
 
-  private static String actual(PlanNode node, Options options) {
+  private static String actual(OperatorProfile node, Options options) {
     if (node.loops() == 0) {
       return " (never executed)";
     }
@@ -235,10 +237,7 @@ final class Explainer {
 
   private static String json(PlanNode root, Options options, Measured measured, Traffic traffic) {
     ObjectNode whole = JSON.createObjectNode();
-    List<PlanNode> tops = root.inputs();
-    if (!tops.isEmpty()) {
-      whole.set("Plan", json(tops.getFirst(), options));
-    }
+    whole.set("Plan", json(root, options));
     if (options.summary()) {
       whole.put("Planning Time", measured.planningNanos() / NANOS);
       if (options.analyze()) {
@@ -263,16 +262,21 @@ final class Explainer {
   private static ObjectNode json(PlanNode node, Options options) {
     ObjectNode written = JSON.createObjectNode();
     written.put("Node Type", node.name());
-    if (options.costs()) {
-      written.put("Plan Rows", Math.max(1, Math.round(node.estimate())));
+    PhysicalPlan plan = node.plan();
+    if (options.costs() && plan != null) {
+      written.put("Startup Cost", Math.rint(plan.cost().startup() * 100) / 100);
+      written.put("Total Cost", Math.rint(plan.cost().total() * 100) / 100);
+      written.put("Plan Rows", Math.round(plan.rows()));
+      written.put("Plan Width", plan.width());
     }
     if (options.analyze()) {
+      OperatorProfile actual = node.actual();
       if (options.timing()) {
-        written.put("Actual Startup Time", node.firstNanos() / NANOS);
-        written.put("Actual Total Time", node.nanos() / NANOS / Math.max(1, node.loops()));
+        written.put("Actual Startup Time", actual.firstNanos() / NANOS);
+        written.put("Actual Total Time", actual.nanos() / NANOS / Math.max(1, actual.loops()));
       }
-      written.put("Actual Rows", perLoop(node.rows(), node));
-      written.put("Actual Loops", node.loops());
+      written.put("Actual Rows", perLoop(actual.rows(), actual));
+      written.put("Actual Loops", actual.loops());
     }
     node.details()
         .forEach((label, texts) -> {

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.schema.Materializer;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.value.Batch;
@@ -70,7 +71,7 @@ record MaterializeRunner(
       if (beside.snapshot().version() != now.snapshot().version()) {
         throw CatalogStore.changedMeanwhile();
       }
-      Executor executor = beside.executor(beside.tables(), budget, null);
+      Executor executor = beside.executor(beside.tables(), budget, new PlanCache(null), null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
       return storing.apply(() -> executor.open(query, ofQuery));
     } finally {

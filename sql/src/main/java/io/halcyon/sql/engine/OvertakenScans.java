@@ -7,10 +7,12 @@ import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +51,11 @@ final class OvertakenScans {
   /// Returns what the statement reads tables by.
   Tables watching(Tables tables) {
     return new Tables() {
+      @Override
+      public TableProfile profile(RelationDescriptor relation) {
+        return tables.profile(relation);
+      }
+
       @Override
       public List<AccessPath> paths(TableAccess access) {
         return tables.paths(access);

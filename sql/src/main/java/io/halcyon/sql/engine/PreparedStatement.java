@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// @param uses what it needs privileges for
 /// @param tables ids of those that it may touch
 /// @param written those of them whose rows it may change or lock
+/// @param plans those that earlier executions have left
 record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
@@ -50,7 +52,43 @@ record PreparedStatement(
     Meaning meaning,
     List<TableUse> uses,
     List<Integer> tables,
-    List<Integer> written) {
+    List<Integer> written,
+    PlanCache plans) {
+  PreparedStatement(
+      Statement statement,
+      List<SqlType> declared,
+      CatalogSnapshot catalog,
+      Reader reader,
+      List<SqlType> parameters,
+      List<OutputColumn> columns,
+      boolean returnsRows,
+      Meaning meaning,
+      List<TableUse> uses,
+      List<Integer> tables,
+      List<Integer> written) {
+    this(
+        statement,
+        declared,
+        catalog,
+        reader,
+        parameters,
+        columns,
+        returnsRows,
+        meaning,
+        uses,
+        tables,
+        written,
+        new PlanCache(source(meaning)));
+  }
+
+  private static @Nullable BoundQuery source(Meaning meaning) {
+    return switch (meaning) {
+      case OfQuery(var query, _) -> query;
+      case OfChange(var change, _) -> change.source();
+      default -> null;
+    };
+  }
+
   /// What of a session decides what names mean, and whether they may be used.
   record Reader(String user, List<String> searchPath, boolean wantsPolicies) {
     private static final Reader ANY = new Reader("", List.of(), true);

@@ -11,7 +11,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
@@ -95,13 +95,13 @@ record StatementRun(
       @Nullable Object[] parameters,
       MemoryBudget budget,
       Caller caller) {
-    PlanRecorder recorder =
-        statement.meaning() instanceof PreparedStatement.OfExplain explain
-            ? new PlanRecorder(engine.clock()::monotonicNanos, explain.options().analyze())
+    ExecutionProfile profile =
+        statement.meaning() instanceof PreparedStatement.OfExplain
+            ? new ExecutionProfile(engine.clock()::monotonicNanos)
             : null;
     boolean overtakable = caller.allowed() == Reach.WRITES && !now.snapshot().routines().isEmpty();
     Tables tables = overtakable ? caller.scans().watching(now.tables()) : now.tables();
-    Executor executor = now.executor(tables, budget, recorder);
+    Executor executor = now.executor(tables, budget, statement.plans(), profile);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
       values.add(parameter);
@@ -125,7 +125,7 @@ record StatementRun(
       }
       case PreparedStatement.OfExplain(var explained, var options) ->
           new ExplainRunner(
-                  now, executor, evaluation, Objects.requireNonNull(recorder), engine.clock())
+                  now, executor, evaluation, Objects.requireNonNull(profile), engine.clock())
               .run(explained, options);
       case PreparedStatement.OfTableAs as -> {
         WriteAccess.require(now, statement.statement());

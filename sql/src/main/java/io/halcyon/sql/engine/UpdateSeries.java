@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.session.SessionContext;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +39,7 @@ final class UpdateSeries {
       EngineTransaction now,
       SessionContext context,
       MemoryBudget budget) {
-    Executor executor = now.executor(now.tables(), budget, null);
+    Executor executor = now.executor(now.tables(), budget, new PlanCache(null), null);
     now.changes()
         .prefetches()
         .ofBatch(

@@ -74,6 +74,10 @@ final class Compiler {
         int column = Objects.requireNonNull(columnOfSlot.get(placeholder.slot()));
         yield (batch, _) -> batch.columns().get(column);
       }
+      case BoundExpression.RuntimeValue value ->
+          (batch, context) ->
+              Vector.repeat(
+                  value.type().carrier(), context.runtimeValue(value.slot()), batch.size());
       case BoundExpression.ContextValue value -> ContextValues.node(value);
       case BoundExpression.OuterAggregate aggregate ->
           throw new IllegalStateException("not of a group: " + aggregate.aggregate().function());

@@ -45,6 +45,8 @@ public final class Folding {
             ? new BoundExpression.Or(at, kept)
             : kept.isEmpty() ? constant(expression, false) : kept.getFirst();
       }
+      case BoundExpression.RuntimeValue value ->
+          constant(value, context.runtimeValue(value.slot()));
       case BoundExpression.Case branches -> caseOf(branches, context);
       case BoundExpression.Coalesce coalesce -> coalesce(coalesce, context);
       case BoundExpression.Subquery subquery -> subquery;
@@ -183,5 +185,27 @@ public final class Folding {
   private static BoundExpression evaluated(BoundExpression expression, EvaluationContext context) {
     Object value = CompiledExpression.of(expression, 0).evaluate(Batch.SINGLE_ROW, context).get(0);
     return constant(expression, value);
+  }
+
+  /// Returns whether an expression is known to have the same value in every session.
+  ///
+  /// @param givenParameters whether it may depend on the statement's parameters
+  public static boolean isImmutable(BoundExpression expression, boolean givenParameters) {
+    boolean own =
+        switch (expression) {
+          case BoundExpression.Parameter _ -> givenParameters;
+          case BoundExpression.Call call ->
+              call.function().volatility() == Volatility.IMMUTABLE
+                  && !call.function().isOfUsers()
+                  && !call.function().returnsSet();
+          case BoundExpression.Constant _,
+              BoundExpression.Relabel _,
+              BoundExpression.ArrayConstructor _,
+              BoundExpression.IsNull _,
+              BoundExpression.Not _ ->
+              true;
+          default -> false;
+        };
+    return own && BoundTrees.allChildren(expression, child -> isImmutable(child, givenParameters));
   }
 }

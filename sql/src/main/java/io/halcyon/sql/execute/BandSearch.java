@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.plan.physical.Band;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;

@@ -2,53 +2,36 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.bind.BoundTrees;
-import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.value.Batch;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps functions that change something (a sequence, a lock, another session) from being called
 /// for rows that nobody takes, as whole batches would. Stateless.
 final class Effects {
   private Effects() {}
 
-  /// Returns whether nobody can tell for how many rows an expression was evaluated.
-  static boolean leaveNoTrace(BoundExpression expression) {
-    return VolatileCalls.in(List.of(expression)).leaveNoTrace();
-  }
-
-  private static boolean in(BoundExpression expression) {
-    return !VolatileCalls.in(List.of(expression)).isEmpty();
-  }
-
   /// Returns what a step makes of rows, each of which becomes one row at most. If it has effects
   /// and only the first rows are wanted, it gets no more at a time than may still be; one, if its
   /// calls may see each other, like `nextval` and `currval`.
   ///
   /// @param evaluated by the step
-  /// @param sorted whether the rows come in the order that the request welcomes
+  /// @param rowsWanted how many rows are taken at most
   static BatchSource sparing(
       Executor executor,
       BatchSource input,
       UnaryOperator<BatchSource> step,
       List<BoundExpression> evaluated,
-      Request request,
-      boolean sorted) {
-    boolean first = request.rowsMax() < Long.MAX_VALUE && (sorted || request.order().isEmpty());
+      long rowsWanted) {
+    boolean first = rowsWanted < Long.MAX_VALUE;
     VolatileCalls calls = VolatileCalls.in(evaluated);
     boolean inTurn = executor.isRowByRow() || calls.mayInteract();
 
     if (calls.isEmpty() || !(first || inTurn)) {
       return step.apply(input);
     }
-    long[] wanted = {inTurn ? 0 : request.rowsMax()};
+    long[] wanted = {inTurn ? 0 : rowsWanted};
     BatchSource rations = Sources.sliced(input, () -> Math.clamp(wanted[0], 1, Batch.ROWS));
     return Sources.mapped(
         step.apply(rations),
@@ -56,69 +39,5 @@ final class Effects {
           wanted[0] -= rows.size();
           return rows;
         });
-  }
-
-  /// Returns the same rows with a select list's effects behind the sort, where PostgreSQL has them
-  /// (its documentation of `SELECT`, "SELECT List"); null if there are none to put there.
-  ///
-  /// @param few whether only the first rows are wanted: then its subqueries go there, too
-  static @Nullable BoundQuery postponed(BoundQuery.Sort sort, boolean few) {
-    if (!(sort.input() instanceof BoundQuery.Project list)) {
-      return null;
-    }
-    BitSet keys = new BitSet();
-    sort.keys().forEach(key -> Conjuncts.columns(key.expression(), keys));
-    int shown = sort.columns().size();
-    if (IntStream.range(0, shown)
-        .noneMatch(i -> !keys.get(i) && waits(list.expressions().get(i), few))) {
-      return null;
-    }
-    // What is sorted has the input's columns in their places, and the keys behind them.
-    List<BoundQuery.OutputColumn> columns = new ArrayList<>(list.input().columns());
-    List<BoundExpression> early = carried(list, keys);
-    int[] places = new int[list.columns().size()];
-    for (int key : keys.stream().toArray()) {
-      places[key] = early.size();
-      columns.add(list.columns().get(key));
-      early.add(list.expressions().get(key));
-    }
-    List<SortKey> order =
-        sort.keys().stream()
-            .map(key ->
-                new SortKey(
-                    Conjuncts.moved(key.expression(), places), key.descending(), key.nullsFirst()))
-            .toList();
-    BoundQuery sorted =
-        new BoundQuery.Sort(new BoundQuery.Project(list.input(), columns, early), order, columns);
-    List<BoundExpression> late =
-        IntStream.range(0, shown)
-            .mapToObj(
-                i -> keys.get(i) ? Conjuncts.column(sorted, places[i]) : list.expressions().get(i))
-            .toList();
-    return new BoundQuery.Project(sorted, sort.columns(), late);
-  }
-
-  private static boolean waits(BoundExpression expression, boolean few) {
-    return in(expression) || (few && BoundTrees.has(expression, BoundExpression.Subquery.class));
-  }
-
-  /// Returns the columns of a select list's input; NULL for those that only its keys look at, or
-  /// nothing.
-  private static List<BoundExpression> carried(BoundQuery.Project list, BitSet keys) {
-    BitSet needed = new BitSet();
-    for (int i = keys.nextClearBit(0);
-        i < list.expressions().size();
-        i = keys.nextClearBit(i + 1)) {
-      Conjuncts.columns(list.expressions().get(i), needed);
-    }
-    List<BoundExpression> carried = new ArrayList<>();
-    for (int i = 0; i < list.input().columns().size(); i++) {
-      BoundExpression column = Conjuncts.column(list.input(), i);
-      carried.add(
-          needed.get(i)
-              ? column
-              : new BoundExpression.Constant(column.at(), column.type(), column.modifier(), null));
-    }
-    return carried;
   }
 }

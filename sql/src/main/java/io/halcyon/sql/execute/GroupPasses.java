@@ -11,6 +11,7 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;

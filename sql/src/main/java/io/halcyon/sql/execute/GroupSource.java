@@ -7,6 +7,7 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -6,6 +6,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -27,10 +28,8 @@ final class HashJoin implements BatchSource {
   /// What a hash table takes for each row, besides the row.
   static final int ENTRY_BYTES = 96;
 
-  /// The left is read ahead so that the right has at most so many times its batches.
+  /// The left is read ahead so that the right has at most so many times its rows.
   private static final int LEAD = 4;
-
-  private static final int LOOKUPS_FEW = 3;
 
   /// Gives the rows of the right for a batch of the left.
   interface Inner extends Function<Batch, BatchSource> {}
@@ -38,9 +37,8 @@ final class HashJoin implements BatchSource {
   /// Gives the rows of the right that a batch of the left needs. The join then keeps no rows of the
   /// right alone.
   ///
-  /// @param always whether for all batches, or for the first few alone, before all of the right is
-  ///   read
-  record Lookup(Inner inner, boolean always) {}
+  /// @param rowsMax after so many left rows, all of the right is read instead
+  record Lookup(Inner inner, long rowsMax) {}
 
   private final JoinSpec spec;
   private BatchSource left;
@@ -131,11 +129,12 @@ final class HashJoin implements BatchSource {
   /// way.
   private @Nullable JoinTable table(@Nullable Batch batch) {
     Lookup by = lookup;
-    if (by == null || batch == null || (lookedUp++ >= LOOKUPS_FEW && !by.always())) {
+    if (by == null || batch == null || lookedUp >= by.rowsMax()) {
       partial = false;
       return build(batch);
     }
     partial = true;
+    lookedUp += batch.size();
     return new JoinTable(
         spec, Sources.whole(by.inner().apply(batch), spec.rightColumns()), context);
   }
@@ -148,9 +147,12 @@ final class HashJoin implements BatchSource {
         memory.canSpill(types(spec.leftColumns())) && memory.canSpill(types(spec.rightColumns()));
     List<Batch> kept = new ArrayList<>();
     List<Batch> ahead = new ArrayList<>();
+    long rightRows = 0;
+    long leftRows = first == null ? 0 : first.size();
     boolean reversible = spec.kind() == JoinKind.INNER && !spec.leftKeys().isEmpty();
     for (Batch batch = rights.next(); batch != null; batch = rights.next()) {
       kept.add(batch);
+      rightRows += batch.size();
       if (!memory.offer(batch, spec.entryBytes())) {
         if (canSpill) {
           left = Sources.concat(ahead, left);
@@ -159,7 +161,7 @@ final class HashJoin implements BatchSource {
         }
         memory.keep(batch);
       }
-      if (reversible && first != null && kept.size() > LEAD * (1 + ahead.size())) {
+      while (reversible && first != null && rightRows > LEAD * Math.max(leftRows, Batch.ROWS)) {
         Batch more = left.next();
         if (more == null) {
           ahead.addFirst(first);
@@ -167,6 +169,7 @@ final class HashJoin implements BatchSource {
           return null;
         }
         ahead.add(more);
+        leftRows += more.size();
         reversible = memory.offer(more, 0);
       }
     }

@@ -5,6 +5,9 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.physical.Alternatives;
+import io.halcyon.sql.plan.physical.JoinSearch;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -28,7 +31,7 @@ record JoinSpec(
     List<CompiledExpression> rightKeys,
     List<SqlType> keyTypes,
     @Nullable CompiledExpression residual,
-    @Nullable Partners partners) {
+    @Nullable JoinSearch partners) {
   /// Returns whether rows of the left without a partner are kept.
   boolean keepsLeft() {
     return kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;
@@ -41,7 +44,8 @@ record JoinSpec(
 
   /// Returns what a table of the right takes for each row, besides the row.
   int entryBytes() {
-    return partners == null ? HashJoin.ENTRY_BYTES : partners.entryBytes();
+    return HashJoin.ENTRY_BYTES
+        * (partners instanceof Alternatives(var matches) ? 2 * matches.size() : 1);
   }
 
   static List<Vector> evaluate(

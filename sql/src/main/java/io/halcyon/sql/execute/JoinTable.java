@@ -6,6 +6,8 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.evaluate.KeyNumbers;
 import io.halcyon.sql.execute.Partners.Candidates;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.physical.JoinSearch;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
@@ -50,8 +52,8 @@ final class JoinTable {
     this.right = right;
     this.first = new int[right.size()];
     this.following = new int[right.size()];
-    Partners partners = right.size() < SEARCHED_ROWS_MIN ? null : spec.partners();
-    this.search = partners == null ? null : partners.among(right, context);
+    JoinSearch partners = right.size() < SEARCHED_ROWS_MIN ? null : spec.partners();
+    this.search = partners == null ? null : Partners.among(partners, right, context);
     if (search == null) {
       chainByKeys();
     }

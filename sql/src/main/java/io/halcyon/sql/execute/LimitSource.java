@@ -6,17 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A part of the rows; asks for no more once it has them. Owned by one thread.
 final class LimitSource implements BatchSource {
-  /// Which rows are wanted.
-  ///
-  /// @param offset how many are left out first
-  record Bounds(long offset, long count) {
-    static final Bounds ALL = new Bounds(0, Long.MAX_VALUE);
-
-    /// Returns how many rows must be there.
-    long end() {
-      return count > Long.MAX_VALUE - offset ? Long.MAX_VALUE : count + offset;
-    }
-  }
 
   private final BatchSource input;
   private long offset;

@@ -9,6 +9,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillFile;
+import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LockingSource implements BatchSource {
   private final Executor executor;
   private final LockPlan plan;
+  private final List<@Nullable RowLocker> lockers = new ArrayList<>();
   private final List<OutputColumn> columns;
   private final BitSet needed;
   private final EvaluationContext context;
@@ -50,6 +52,10 @@ final class LockingSource implements BatchSource {
     this.needed = needed;
     this.wanted = wanted;
     this.context = context;
+    for (LockPlan.Input input : plan.inputs()) {
+      lockers.add(
+          input.locked() == null ? null : executor.tables().locker(input.locked(), context));
+    }
   }
 
   void demand(long rows) {
@@ -82,10 +88,7 @@ final class LockingSource implements BatchSource {
     }
     candidates =
         file == null ? Sources.of(kept) : Sources.chain(List.of(Sources.of(kept), file.read()));
-    plan.inputs().stream()
-        .map(LockPlan.Input::locker)
-        .filter(Objects::nonNull)
-        .forEach(RowLocker::detach);
+    lockers.stream().filter(Objects::nonNull).forEach(RowLocker::detach);
   }
 
   @Override
@@ -116,7 +119,7 @@ final class LockingSource implements BatchSource {
     List<Batch> inputs = new ArrayList<>(Lists.map(plan.inputs(), input -> input.of(candidates)));
     BitSet changed = new BitSet();
     for (int i = 0; i < inputs.size() && rows.size() > 0; i++) {
-      RowLocker locker = plan.inputs().get(i).locker();
+      RowLocker locker = lockers.get(i);
       if (locker == null) {
         continue;
       }
@@ -153,9 +156,8 @@ final class LockingSource implements BatchSource {
   private Batch rechecked(List<Batch> inputs, int row) {
     BoundQuery query =
         plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
-    return Objects.requireNonNull(
-        executor.aside(() ->
-            Sources.whole(executor.open(query, Request.of(needed), context).rows(), columns)));
+    return Sources.whole(
+        executor.open(executor.optimizer().once(query, needed, context), context), columns);
   }
 
   @Override

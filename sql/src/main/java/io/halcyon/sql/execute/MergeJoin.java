@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Vector;
@@ -31,7 +32,7 @@ final class MergeJoin implements BatchSource {
   /// @param key of two columns by which the inputs ascend, with NULL last
   MergeJoin(
       JoinSpec spec,
-      Joins.Equality key,
+      JoinKey key,
       BatchSource left,
       BatchSource right,
       EvaluationContext context,

@@ -36,7 +36,7 @@ final class RememberedAnswers {
   /// Returns the rows for a row, which are read if they are not known.
   List<@Nullable Object[]> rows(
       @Nullable Object[] row, EvaluationContext context, Supplier<Answer> read) {
-    List<@Nullable Object> key = repeatable ? key(row) : null;
+    List<@Nullable Object> key = repeatable ? key(row, columns) : null;
     if (key == null) {
       return read.get().released();
     }
@@ -61,7 +61,7 @@ final class RememberedAnswers {
 
   /// Returns the values that are looked at; null if some could be equal and yet look different, as
   /// 1.0 and 1.00 do.
-  private @Nullable List<@Nullable Object> key(@Nullable Object[] row) {
+  static @Nullable List<@Nullable Object> key(@Nullable Object[] row, int[] columns) {
     List<@Nullable Object> key = new ArrayList<>(columns.length);
     for (int column : columns) {
       Object value = row[column];

@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;

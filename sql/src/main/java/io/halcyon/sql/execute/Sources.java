@@ -9,6 +9,7 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.ValueLimit;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -259,5 +260,25 @@ final class Sources {
             batch ->
                 new Batch(
                     batch.size(), Arrays.stream(places).mapToObj(batch.columns()::get).toList()));
+  }
+
+  /// Puts columns into their places among others, which are NULL.
+  ///
+  /// @param places ascending
+  static BatchSource widened(BatchSource rows, List<Integer> places, List<OutputColumn> columns) {
+    return mapped(
+        rows,
+        batch -> {
+          List<Vector> wide = new ArrayList<>(columns.size());
+          int at = 0;
+          for (int i = 0; i < columns.size(); i++) {
+            boolean present = at < places.size() && places.get(at) == i;
+            wide.add(
+                present
+                    ? batch.columns().get(at++)
+                    : Vector.repeat(columns.get(i).type().carrier(), null, batch.size()));
+          }
+          return new Batch(batch.size(), wide);
+        });
   }
 }

@@ -2,7 +2,6 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Subquery;
 import io.halcyon.sql.bind.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bind.BoundQuery;
@@ -11,19 +10,19 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.physical.BatchedSubquery;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queries within expressions as seldom as may be: those that do not look at the rows
-/// around them once, others for many of these at a time where they can be, or as joins. Serves one
-/// statement, on its thread.
+/// around them once, others for many of these at a time where they can be. Serves one statement, on
+/// its thread.
 final class Subplans {
   private static final int ROW_BYTES = 40;
 
@@ -34,8 +33,8 @@ final class Subplans {
   private final Predicate<BoundQuery> recurring;
   private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
       Maps.fewByIdentity();
-  private final IdentityHashMap<BoundExpression, Optional<SemiJoin>> joins = Maps.fewByIdentity();
-  private final IdentityHashMap<BoundQuery, Optional<KeyedAnswers>> keyed = Maps.fewByIdentity();
+
+  private final IdentityHashMap<BoundQuery, BatchedAnswers> batched = Maps.fewByIdentity();
 
   private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = Maps.fewByIdentity();
 
@@ -54,15 +53,6 @@ final class Subplans {
   Subplans(Executor executor, Predicate<BoundQuery> recurring) {
     this.executor = executor;
     this.recurring = recurring;
-  }
-
-  /// Returns the join that a condition is; null if it is none.
-  ///
-  /// @param width how many columns the rows have that it is about
-  @Nullable SemiJoin join(BoundExpression condition, int width) {
-    return joins
-        .computeIfAbsent(condition, _ -> Optional.ofNullable(SemiJoin.of(condition, width)))
-        .orElse(null);
   }
 
   /// Returns what gives all rows of a subquery for the rows of a batch, by their numbers.
@@ -91,15 +81,22 @@ final class Subplans {
   IntFunction<BatchSource> lateral(BoundQuery query, Batch around, EvaluationContext context) {
     IntFunction<List<@Nullable Object[]>> rows = together(query, false, around, context);
     return rows == null
-        ? row -> executor.open(query, context.within(around.row(row)))
+        ? row ->
+            executor.open(
+                executor.optimizer().subquery(query, false, context),
+                context.within(around.row(row)))
         : row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
   }
 
   /// Runs a query for all rows of a batch at once; returns null if that cannot be done.
   private @Nullable IntFunction<List<@Nullable Object[]>> together(
       BoundQuery query, boolean exists, Batch around, EvaluationContext context) {
-    KeyedAnswers known = keyed(query, exists);
-    return known == null ? null : known.rows(around, context);
+    BatchedSubquery plan = executor.optimizer().batched(query, exists, context);
+    return plan == null
+        ? null
+        : batched
+            .computeIfAbsent(query, _ -> new BatchedAnswers(executor, plan))
+            .rows(around, context);
   }
 
   private static boolean exists(Subquery subquery) {
@@ -113,34 +110,6 @@ final class Subplans {
       @Nullable Object[] row = around.row(number);
       return known.rows(row, context, () -> run(subquery, context.within(row)));
     };
-  }
-
-  private @Nullable KeyedAnswers keyed(BoundQuery query, boolean exists) {
-    return keyed
-        .computeIfAbsent(
-            query,
-            _ ->
-                Optional.ofNullable(KeyedQuery.of(query, exists))
-                    .map(found -> new KeyedAnswers(executor, found)))
-        .orElse(null);
-  }
-
-  /// Returns the query that is run for a subquery.
-  BoundQuery planned(Subquery subquery) {
-    KeyedAnswers known = keyed(subquery.query(), exists(subquery));
-    return known == null ? subquery.query() : known.query().rows();
-  }
-
-  /// Opens what is run for a query that may look at the row around it, so that it is known before
-  /// it runs.
-  ///
-  /// @param exists whether it is only asked if it has rows
-  /// @param width of the rows around it
-  BatchSource plan(BoundQuery query, boolean exists, int width, EvaluationContext context) {
-    KeyedAnswers known = keyed(query, exists);
-    return known == null
-        ? executor.open(query, context.within(new @Nullable Object[width]))
-        : known.plan(context);
   }
 
   private List<@Nullable Object[]> once(Subquery subquery, EvaluationContext context) {
@@ -158,14 +127,11 @@ final class Subplans {
 
   private Answer run(Subquery subquery, EvaluationContext context) {
     boolean exists = exists(subquery);
-    Request request =
-        exists
-            ? Request.of(new BitSet()).withRowsMax(1)
-            : Request.all(subquery.query().columns().size());
+    PhysicalPlan plan = executor.optimizer().subquery(subquery.query(), exists, context);
     MemoryBudget budget = executor.budget();
     List<@Nullable Object[]> rows = new ArrayList<>();
     long bytes = 0;
-    try (BatchSource source = executor.open(subquery.query(), request, context).rows()) {
+    try (BatchSource source = executor.open(plan, context)) {
       Batch batch = source.next();
       while (batch != null) {
         // Each row becomes an array of objects.

@@ -13,7 +13,6 @@ import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.window.WindowColumns;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,20 +96,5 @@ final class WindowSource {
     int filter = added.filter(call.filter());
     List<Integer> arguments = Lists.map(call.arguments(), each -> added.place(each, filter));
     return new Partitions.Call(call, new WindowColumns(arguments, filter, key));
-  }
-
-  /// Returns whether a condition is true for all rows of a partition or for none, in all windows.
-  static boolean keepsPartitions(BoundQuery.Windows windows, BoundExpression condition) {
-    return Conjuncts.movable(condition)
-        && windows.calls().stream()
-            .allMatch(call -> {
-              BitSet others = Conjuncts.columns(condition);
-              for (BoundExpression key : call.window().partition()) {
-                if (key instanceof BoundExpression.Column column && column.levelsUp() == 0) {
-                  others.clear(column.index());
-                }
-              }
-              return others.isEmpty();
-            });
   }
 }

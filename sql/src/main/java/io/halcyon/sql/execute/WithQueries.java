@@ -5,13 +5,17 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.CommonTable.Definition;
 import io.halcyon.sql.bind.OuterReferences;
-import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The `WITH` queries of one statement. One that is read in several places is run once, and its
@@ -21,6 +25,7 @@ final class WithQueries {
   private final Executor executor;
   private final IdentityHashMap<Definition, Kept> kept = Maps.fewByIdentity();
   private final IdentityHashMap<BoundQuery.Working, Round> rounds = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery.Working, Batch> domains = Maps.fewByIdentity();
 
   /// @param around the rows that they were made for; empty if they look at none
   private record Kept(SharedRows rows, List<@Nullable Object[]> around) {}
@@ -35,41 +40,15 @@ final class WithQueries {
     this.executor = executor;
   }
 
-  Opened open(BoundQuery.CommonTable table, Request request, EvaluationContext context) {
-    Definition definition = table.definition();
-    BoundQuery query = definition.query();
-    if (query instanceof BoundQuery.Changed) {
-      return executor.open(query, request, context);
+  BatchSource open(
+      PhysicalPlan plan, PhysicalOperator.CommonTableScan scan, EvaluationContext context) {
+    if (scan.direct() != null && rounds.isEmpty() && !Subplans.isForEachRow(context)) {
+      return executor.open(scan.direct(), context);
     }
-    if (!isKept(definition, context)) {
-      if (definition.fenced() && request.conditions().isEmpty() && request.order().isEmpty()) {
-        // Nothing from outside reaches it but how many rows are taken.
-        Request first = Request.all(query.columns().size()).withRowsMax(request.rowsMax());
-        return Opened.unsorted(executor.open(query, first, context).rows());
-      }
-      // A condition from outside would keep effects from some rows.
-      return definition.fenced()
-              || (!request.conditions().isEmpty() && Repeatable.hasEffects(query))
-          ? Executor.filtered(executor.open(query, context), table, request, context)
-          : executor.open(query, request, context);
-    }
-    if (executor.recorder() != null && !kept.containsKey(definition)) {
-      // Known before it runs.
-      executor.open(query, context).close();
-    }
-    OperatorMemory memory = executor.memory();
-    List<@Nullable Object[]> around = OuterReferences.in(query) ? context.outerRows() : List.of();
-    BatchSource rows = Sources.lazily(() -> rows(definition, around, memory, context).read());
-    return Executor.filtered(rows, table, request, context);
-  }
-
-  private boolean isKept(Definition definition, EvaluationContext context) {
-    BoundQuery query = definition.query();
-    if (definition.references() > 1) {
-      return (!definition.inlined() && !OuterReferences.in(query)) || Repeatable.hasEffects(query);
-    }
-    boolean again = !rounds.isEmpty() || Subplans.isForEachRow(context);
-    return again && Repeatable.hasEffects(query) && !OuterReferences.in(query);
+    OperatorMemory memory = executor.memory(plan);
+    List<@Nullable Object[]> around =
+        OuterReferences.in(scan.table().query()) ? context.outerRows() : List.of();
+    return Sources.lazily(() -> rows(scan.table(), around, memory, context).read());
   }
 
   private SharedRows rows(
@@ -84,7 +63,10 @@ final class WithQueries {
     forget(definition);
     BoundQuery query = definition.query();
     SharedRows rows =
-        new SharedRows(executor.open(query, context), HashJoin.types(query.columns()), memory);
+        new SharedRows(
+            executor.open(executor.optimizer().subquery(query, false, context), context),
+            HashJoin.types(query.columns()),
+            memory);
     // Others would leave their scans open. A recursion has none between its rounds, and may have no
     // end.
     if (!(query instanceof BoundQuery.Recursion)) {
@@ -106,28 +88,37 @@ final class WithQueries {
     }
   }
 
-  BatchSource open(BoundQuery.Recursion recursion, EvaluationContext context) {
-    if (executor.recorder() != null) {
-      executor.open(recursion.start(), context).close();
-      executor.open(recursion.step(), context).close();
-    }
+  BatchSource open(
+      PhysicalPlan plan, PhysicalOperator.RecursiveUnion union, EvaluationContext context) {
+    BoundQuery.Recursion recursion = union.recursion();
     return new RecursionSource(
         recursion,
-        () -> executor.open(recursion.start(), context),
+        () -> executor.open(union.left(), context),
         (last, taker) -> {
           Round round = new Round(last, new ArrayList<>());
           rounds.put(recursion.working(), round);
-          taker.accept(executor.open(recursion.step(), context));
+          taker.accept(executor.open(union.right(), context));
           rounds.remove(recursion.working());
           round.made().forEach(this::forget);
         },
-        executor.memory());
+        executor.memory(plan));
   }
 
-  /// Returns the rows of a recursion's last round; none while it is only planned.
+  /// Supplies the outer rows of a decorrelated subquery while it runs.
+  <T> T withDomain(BoundQuery.Working domain, Batch rows, Supplier<T> work) {
+    domains.put(domain, rows);
+    try {
+      return work.get();
+    } finally {
+      domains.remove(domain);
+    }
+  }
+
   BatchSource open(BoundQuery.Working working) {
     Round round = rounds.get(working);
-    return round == null ? Sources.of(List.of()) : round.last().read();
+    return round == null
+        ? BatchSource.of(Objects.requireNonNull(domains.get(working)))
+        : round.last().read();
   }
 
   /// Returns whether a query's rows change from round to round of a recursion that is under way.

@@ -1,6 +1,5 @@
-/// Runs bound queries: batches are pulled through a tree of sources, which is made when a query is
-/// opened. Start with {@link io.halcyon.sql.execute.Executor}. Where rows of tables come from is
-/// behind {@link io.halcyon.sql.access.Tables}.
+/// Runs physical plans: batches are pulled through a tree of operators. It chooses only among the
+/// alternatives that a plan holds. Start with {@link io.halcyon.sql.execute.Executor}.
 @NullMarked
 package io.halcyon.sql.execute;
 

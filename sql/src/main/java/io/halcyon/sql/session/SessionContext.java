@@ -36,17 +36,21 @@ public record SessionContext(
   }
 
   /// For texts that no session asks for.
-  public static final SessionContext FOR_TEXTS =
-      new SessionContext(
-          ZoneOffset.UTC,
-          0,
-          0,
-          DateOrder.MDY,
-          1,
-          "halcyon",
-          "halcyon",
-          List.of("public"),
-          Randomness.unseeded());
+  public static final SessionContext FOR_TEXTS = forTexts();
+
+  /// Returns a context like {@link #FOR_TEXTS} with a random generator of its own.
+  public static SessionContext forTexts() {
+    return new SessionContext(
+        ZoneOffset.UTC,
+        0,
+        0,
+        DateOrder.MDY,
+        1,
+        "halcyon",
+        "halcyon",
+        List.of("public"),
+        Randomness.unseeded());
+  }
 
   public SessionContext {
     searchPath = List.copyOf(searchPath);

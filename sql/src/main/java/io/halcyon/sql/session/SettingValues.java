@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Encoding;
@@ -149,6 +150,8 @@ public final class SettingValues {
       "scram-sha-256",
       "quote_all_identifiers",
       "off",
+      RuleName.SETTING,
+      "",
       "role",
       "none",
       "row_security",
@@ -223,6 +226,10 @@ public final class SettingValues {
       case "default_with_oids" -> only(name, truth(name, text), "off");
       // Every dump by PostgreSQL 17 and later switches it off.
       case "transaction_timeout" -> only(name, Long.toString(millis(name, text)), "0");
+      case RuleName.SETTING -> {
+        var _ = RuleName.parse(text);
+        yield text;
+      }
       case "bytea_output" -> only(name, text, "hex");
       case "standard_conforming_strings" -> onlyOn(name, text);
       case "row_security",

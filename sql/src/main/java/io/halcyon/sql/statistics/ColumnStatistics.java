@@ -1,9 +1,11 @@
 package io.halcyon.sql.statistics;
 
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Order;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// How the values of a column are spread, as PostgreSQL's `pg_statistic` has it.
 ///
@@ -58,6 +60,16 @@ public record ColumnStatistics(
     return share + Math.max(0, others()) * histogramBelow(value, order);
   }
 
+  /// Returns the selectivity of a predicate, with the histogram's bounds as a sample.
+  public double matching(Predicate<Object> predicate) {
+    double common = 0;
+    for (int i = 0; i < mostCommon.size(); i++) {
+      common += predicate.test(mostCommon.get(i)) ? frequencies.get(i) : 0;
+    }
+    double matches = Math.max(0.3, (double) histogram.stream().filter(predicate).count());
+    return common + Math.max(0, others()) * matches / Math.max(1, histogram.size());
+  }
+
   /// Returns the share of rows that are neither NULL nor a common value.
   private double others() {
     double others = 1 - nullFraction;
@@ -85,6 +97,9 @@ public record ColumnStatistics(
   /// Returns where a value is between two others, from 0 to 1: in the middle, if they are no
   /// numbers.
   private static double position(Object low, Object high, Object value) {
+    if (low instanceof Numeric from && high instanceof Numeric to && value instanceof Numeric at) {
+      return position(from.doubleValue(), to.doubleValue(), at.doubleValue());
+    }
     if (low instanceof Number from && high instanceof Number to && value instanceof Number at) {
       double width = to.doubleValue() - from.doubleValue();
       double within = (at.doubleValue() - from.doubleValue()) / width;

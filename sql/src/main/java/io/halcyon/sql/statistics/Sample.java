@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Sample {
   /// As many as PostgreSQL takes: 300 for each of 100 ranges of the histogram (Chaudhuri et al.,
   /// *Random sampling for histogram construction: how much is enough?*, 1998).
-  private static final int ROWS_MAX = 30_000;
+  public static final int ROWS_MAX = 30_000;
 
   private static final int VALUES_MAX = 100;
   // Longer ones would cost more than they tell.
@@ -76,7 +76,12 @@ public final class Sample {
     return row;
   }
 
-  /// Returns how many rows have passed.
+  /// Says that the rows that have passed were themselves a random sample of so many.
+  public void drawnFrom(long population) {
+    seen = population;
+  }
+
+  /// Returns how many rows it stands for.
   public long seen() {
     return seen;
   }

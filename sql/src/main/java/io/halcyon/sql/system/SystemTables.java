@@ -17,6 +17,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
+import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -91,6 +92,11 @@ public final class SystemTables implements Tables {
   /// Returns all system tables, by schema and name.
   public static Map<String, Map<String, RelationDescriptor>> byName() {
     return BY_NAME;
+  }
+
+  @Override
+  public TableProfile profile(RelationDescriptor relation) {
+    return stored.profile(relation);
   }
 
   @Override

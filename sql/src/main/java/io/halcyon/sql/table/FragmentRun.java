@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -87,7 +88,9 @@ public final class FragmentRun {
             new RowCodec(table, missing(table)));
     this.context =
         new EvaluationContext(
-            SessionContext.FOR_TEXTS,
+            fragment.conditions().stream().allMatch(Repeatable::is)
+                ? SessionContext.FOR_TEXTS
+                : SessionContext.forTexts(),
             List.of(),
             (_, _, _) -> {
               throw new IllegalStateException("no queries at shards");

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;

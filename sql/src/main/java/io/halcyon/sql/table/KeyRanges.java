@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.key.KeyCodecException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyRange;

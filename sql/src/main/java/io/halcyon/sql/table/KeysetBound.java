@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.EntryLayout.KeyPart;

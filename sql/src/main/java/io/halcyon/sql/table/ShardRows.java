@@ -86,7 +86,7 @@ final class ShardRows {
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
       BoundExpression answered = KnownSubqueries.answered(folded, context);
-      if (checks && ExpressionCodec.writes(answered, columns)) {
+      if (checks && (work.samples() || ExpressionCodec.writes(answered, columns))) {
         sent.add(answered);
       } else {
         left.add(folded);

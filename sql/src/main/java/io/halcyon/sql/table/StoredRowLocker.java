@@ -12,7 +12,6 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
-import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Page;
 import io.halcyon.sql.table.MovedRows.Move;
 import io.halcyon.sql.value.Batch;
@@ -73,11 +72,6 @@ final class StoredRowLocker implements RowLocker {
   ///
   /// @param asRead whether it counts as unchanged, whatever its value
   private record Current(byte[] key, byte[] value, boolean asRead) {}
-
-  @Override
-  public List<Integer> keyColumns() {
-    return Lists.map(layout.rows().parts(), KeyPart::ordinal);
-  }
 
   @Override
   public void detach() {

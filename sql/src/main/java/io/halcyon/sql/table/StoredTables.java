@@ -11,6 +11,7 @@ import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
@@ -18,6 +19,8 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.statistics.Selectivity;
+import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -108,12 +111,17 @@ public final class StoredTables implements Tables {
   }
 
   @Override
+  public TableProfile profile(RelationDescriptor relation) {
+    return new TableProfile(
+        layouts.apply(relation.id()).table(), statistics.of(relation.id()), statistics);
+  }
+
+  @Override
   public List<AccessPath> paths(TableAccess access) {
     TableLayout layout = layouts.apply(access.relation().id());
     List<Comparison> comparisons = Comparison.among(access.conditions());
     Set<Integer> needed = needed(access);
-    Selectivity selectivity =
-        new Selectivity(layout.table().columns(), statistics.of(access.relation().id()));
+    Selectivity selectivity = profile(access.relation()).selectivity();
     double matching = selectivity.rows() * selectivity.ofConditions(access.conditions());
     List<AccessPath> paths = new ArrayList<>();
     for (IndexLayout index : layout.indexes()) {
@@ -339,6 +347,13 @@ public final class StoredTables implements Tables {
       TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
     BatchSource rows = open(access, path, context);
     return rows instanceof RowSource paged ? paged.onlyWhile(goesOn) : rows;
+  }
+
+  /// Reads a sample that the shards draw.
+  ///
+  /// @param access its only condition is `random() < fraction`
+  public BatchSource openSampled(TableAccess access, AccessPath path, EvaluationContext context) {
+    return open(access, path, ShardWork.SAMPLE, context);
   }
 
   /// Hands out all rows of a table.

@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;

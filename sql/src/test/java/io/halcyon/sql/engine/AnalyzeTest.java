@@ -19,8 +19,9 @@ class AnalyzeTest {
             + " case when i % 4 = 0 then null else i end, null::json from generate_series(1, 2000) i");
   }
 
+  /// Returns the top of a plan with its row estimate alone.
   private String first(String query) {
-    return sql.run("explain " + query).getFirst();
+    return sql.run("explain " + query).getFirst().replaceAll("cost=\\S+ | width=\\d+", "");
   }
 
   private long rows(String query) {
@@ -78,7 +79,7 @@ class AnalyzeTest {
     sql.run("insert into few values (3), (5)");
     sql.run("analyze");
     assertThat(sql.run("explain select * from events join few on events.id = few.event"))
-        .anyMatch(line -> line.contains("Seq Scan on few  (rows=2)"))
+        .anyMatch(line -> line.matches(".*Seq Scan on few .* rows=2 .*"))
         .anyMatch(line -> line.contains("Index Scan using events_pkey on events"));
   }
 
@@ -95,7 +96,7 @@ class AnalyzeTest {
     EngineRunner other = new EngineRunner(sql.storage);
     other.run("analyze events (id)");
     assertThat(other.run("explain select * from events where at is null").getFirst())
-        .endsWith("(rows=500)");
+        .contains(" rows=500 ");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
@@ -69,6 +70,18 @@ final class EngineRunner {
     return name.equals(CONTEXT.database())
         ? DatabaseDescriptor.FIRST_ID
         : engine.catalog().requireDatabase(name).id();
+  }
+
+  /// Returns another session of the same engine, in which some rules of the optimizer are off.
+  EngineRunner without(String rules) {
+    SessionServices settings =
+        new SessionServices() {
+          @Override
+          public @Nullable String setting(String name) {
+            return name.equals(RuleName.SETTING) ? rules : null;
+          }
+        };
+    return new EngineRunner(storage, context.with(settings), engine);
   }
 
   /// Returns another session of the same user, in a database.

@@ -72,9 +72,10 @@ class ExplainTest {
   void analyzeCountsRowsAndLoops() {
     assertThat(
             explain("(analyze, timing off, summary off) select count(*) from users where age < 5"))
+        .map(line -> line.replaceAll("\\d+\\.\\d\\d\\.\\.\\d+\\.\\d\\d", "C"))
         .containsExactly(
-            "Aggregate  (rows=1) (actual rows=1 loops=1)",
-            "  ->  Seq Scan on users  (rows=300) (actual rows=4 loops=1)",
+            "Aggregate  (cost=C rows=1 width=8) (actual rows=1 loops=1)",
+            "  ->  Seq Scan on users  (cost=C rows=300 width=0) (actual rows=4 loops=1)",
             "        Filter: (age < 5)",
             "        Shards: all");
     assertThat(explain("(analyze) select 1"))
@@ -105,9 +106,8 @@ class ExplainTest {
             "  SubPlan 1",
             "        ->  HashAggregate (actual rows=2 loops=1)",
             "              Group Key: user_id",
-            "              Filter: (user_id = ANY ('{}'::integer[]))",
             "              ->  Index Scan using orders_user on orders (actual rows=6 loops=1)",
-            "                    Index Cond: (user_id = ANY ('{}'::integer[]))",
+            "                    Index Cond: (user_id = ANY ($keys))",
             "                    Shards: all");
   }
 
@@ -137,12 +137,15 @@ class ExplainTest {
             "        Index Cond: (id = 7)",
             "        Shards: one",
             "  ->  Index Only Scan using orders_user on orders",
-            "        Index Cond: (user_id = ANY ('{}'::integer[]))",
+            "        Index Cond: (user_id = ANY ($keys))",
             "        Shards: all");
   }
 
   @Test
   void ofRowsThatThereMustBeEachKeyIsEnough() {
+    sql.run("drop index orders_user");
+    sql.run("insert into orders select i, i % 20 + 1, i from generate_series(61, 1500) i");
+    sql.run("analyze orders");
     assertThat(
             explain(
                 "(costs off) select name from users u where exists (select 1 from orders o"
@@ -163,7 +166,7 @@ class ExplainTest {
   void valuesAmongManyAreJoined() {
     String members = "select name from users u where age in (select i from generate_series(1, 3) i";
     assertThat(explain("(costs off) " + members + ")").getFirst()).startsWith("Seq Scan on users");
-    String many = members + " union all select 4 from generate_series(1, 3)".repeat(10) + ")";
+    String many = members + " union all select 4 from generate_series(1, 10000))";
     assertThat(explain("(costs off) " + many).getFirst()).isEqualTo("Hash Semi Join");
     assertThat(sql.run(many)).containsExactly("u1", "u2", "u3", "u4");
   }

@@ -38,7 +38,7 @@ class ManyLookupsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "select count(*) from users u join orders o on o.user_id = u.id where u.id <= 60",
+        "select count(*) from users u join orders o on o.user_id = u.id + 0 where u.id <= 60",
         "select count(*) from orders where user_id in (1, 2, 3, 5, 7, 8, 9, 11, 12, 13, 15, 16, 17,"
             + " 19, 20, 21, 23, 24, 25, 27, 28, 29, 31, 32, 33, 35, 36, 37, 39, 40, 41, 43, 44, 45)",
         "select count(*) from users u where u.id <= 60"

@@ -35,7 +35,8 @@ class SpillTest {
   @BeforeAll
   static void tables() {
     memory = memory(1L << 30);
-    tight = new EngineRunner(AMPLE.storage, memory);
+    // Joins hash the input that is written last, which is the large one.
+    tight = new EngineRunner(AMPLE.storage, memory).without("reorder_joins, commute_right_join");
     AMPLE.run(
         "create table many (id int primary key, k int, t text, n numeric, d double precision,"
             + " at timestamptz, ints int[], words text[], j jsonb, plain json, flag bool, u uuid,"

@@ -181,7 +181,9 @@ class SqlIT {
       statement.execute("analyze explained");
       try (ResultSet rows = statement.executeQuery("explain select * from explained")) {
         assertThat(rows.next()).isTrue();
-        assertThat(rows.getString(1)).isEqualTo("Seq Scan on explained  (rows=10)");
+        assertThat(rows.getString(1))
+            .startsWith("Seq Scan on explained  (cost=")
+            .endsWith(" rows=10 width=8)");
       }
       statement.execute("drop table explained");
     }
