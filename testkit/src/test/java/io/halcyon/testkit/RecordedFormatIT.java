@@ -126,6 +126,8 @@ class RecordedFormatIT {
       ALTER TABLE doors OWNER TO porter; GRANT SELECT, DELETE ON rooms TO porter
       """;
 
+  private static final String LOCAL_INDEX = "CREATE INDEX by_total ON orders (total) WITH (local)";
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -144,7 +146,8 @@ class RecordedFormatIT {
         Levels.RANGES,
         Levels.OWNERS_PRIVILEGES,
         Levels.ROW_LOCK_MODES,
-        Levels.FAULT_ISOLATION
+        Levels.FAULT_ISOLATION,
+        Levels.SPLITS
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -209,8 +212,15 @@ class RecordedFormatIT {
       }
       if (level < Levels.FAULT_ISOLATION) {
         sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
+      }
+      if (level < Levels.SPLITS) {
+        refusedUntilFinalized(sql, LOCAL_INDEX);
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        writeLevelThirteen(cluster);
+      }
+      readLevelThirteen(cluster);
+      if (level < Levels.FAULT_ISOLATION) {
         writeLevelTwelve(sql);
       }
       readLevelTwelve(sql);
@@ -264,6 +274,31 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  /// The last statement is large enough to be ingested, and leaves staged files in the logs.
+  private static void writeLevelThirteen(EmbeddedCluster cluster) {
+    SqlClient sql = cluster.client().sql();
+    sql.update(LOCAL_INDEX);
+    sql.update("ANALYZE orders");
+    var _ = cluster.splitShard(1);
+    sql.update(
+        "CREATE TABLE loaded AS SELECT i, repeat('x', 500) v FROM generate_series(1, 6000) i");
+  }
+
+  private static void readLevelThirteen(EmbeddedCluster cluster) {
+    SqlClient sql = cluster.client().sql();
+    assertThat(cluster.router().view().current().ringShards()).containsExactly(1, 2, 3);
+    sql.query("SELECT bt_index_check('by_total')");
+    assertThat(
+            sql.query(
+                """
+                SELECT concat_ws(' ', sum(i), sum(length(v)), (SELECT customer FROM orders WHERE total = 43),
+                  (SELECT reloptions FROM pg_class WHERE relname = 'by_total'))
+                FROM loaded
+                """))
+        .extracting(row -> row.getString(0))
+        .containsExactly("18003000 3000000 c2 {local=true}");
   }
 
   private static void writeLevelTwelve(SqlClient sql) {
@@ -492,6 +527,7 @@ class RecordedFormatIT {
     sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
     writeLevelTwelve(sql);
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
+    writeLevelThirteen(cluster);
   }
 
   private void pack(Path archive) throws IOException {
