@@ -66,6 +66,9 @@
     <scram.version>3.4</scram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <tpch.version>1.4</tpch.version>
+    <!-- gRPC's version, in the JRE flavour that the TPC-H generator needs. -->
+    <guava-jre.version>33.6.0-jre</guava-jre.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <jooq.version>3.21.10</jooq.version>
     <flyway.version>13.13.0</flyway.version>
@@ -231,6 +234,11 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <!-- The peer of `bench transfer`, and a client in tests; BSD-2-Clause. -->
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
+      <!-- The data generator and queries of `bench tpch`. Apache-2.0. -->
+      <dependency>
+        <groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version>
+        <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>${jooq.version}</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>jooq-meta</artifactId><version>${jooq.version}</version></dependency>

@@ -3,6 +3,7 @@ package io.halcyon.bench;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
+import io.halcyon.bench.tpch.TpchCommand;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
       KvCommand.class,
       TransferCommand.class,
       TpccCommand.class,
+      TpchCommand.class,
       IsolationCommand.class,
       ScaleOutCommand.class,
       RawCommand.class,
