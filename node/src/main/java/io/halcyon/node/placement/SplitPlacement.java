@@ -13,7 +13,8 @@ public final class SplitPlacement {
   private SplitPlacement() {}
 
   /// Returns the state in which `node` is to lead the child, by a replica move if need be. Returns
-  /// the same state if balancing has acted first, or if the move would cost a failure domain.
+  /// the same state if a half is moving, if `node` leads the parent, or if the move would cost a
+  /// failure domain.
   public static ClusterState separated(ClusterState state, int parent, int child, long node) {
     Layout layout = new Layout(state, Set.of());
     List<ShardRecord> halves =
@@ -22,7 +23,7 @@ public final class SplitPlacement {
             .sorted(Comparator.comparingInt(ShardRecord::getId))
             .toList();
     if (halves.size() < 2
-        || Layout.leader(halves.getFirst()) != Layout.leader(halves.getLast())
+        || Layout.leader(halves.getFirst()) == node
         || !layout.targets().contains(node)) {
       return state;
     }
