@@ -91,6 +91,9 @@ final class ReadTask {
     bytesMax = get.bytesMax();
     join = get.join();
     found.putAll(joined);
+    // The caller of an unvalidated read relies on its timestamp, and a held row gives none.
+    boolean needsSnapshot =
+        get.validation() == Statement.Validation.NEVER && desk.attempt().readAt() == 0;
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     for (Key key : keys) {
       if (desk.attempt().writes().get(key) != null
@@ -98,7 +101,7 @@ final class ReadTask {
           || joined.containsKey(key)) {
         continue;
       }
-      Row held = desk.attempt().held(key);
+      Row held = needsSnapshot ? null : desk.attempt().held(key);
       if (held != null && bytes + size(held) <= bytesMax) {
         bytes += size(held);
         found.put(key, held);
