@@ -8,7 +8,6 @@ import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.rpc.release.Levels;
-import io.halcyon.txn.floor.FloorAggregator;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;

@@ -5,7 +5,6 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.floor.FloorAggregator;
 import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.floor.FloorAggregator;
 import io.halcyon.txn.floor.Grantors;
 import java.util.ArrayList;
 import java.util.Comparator;

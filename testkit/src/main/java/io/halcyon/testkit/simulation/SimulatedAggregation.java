@@ -1,7 +1,7 @@
 package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.id.NodeId;
-import io.halcyon.txn.floor.FloorAggregator;
+import io.halcyon.node.floor.FloorAggregator;
 import java.util.Set;
 
 /// The shell around a node's {@link FloorAggregator}, as `node.floor.AggregationService` has it.

@@ -55,7 +55,7 @@ public final class QuorumFloor {
   }
 
   /// Takes in a floor that another node has computed.
-  synchronized void relayed(long otherFloor) {
+  public synchronized void relayed(long otherFloor) {
     floor = Math.max(floor, otherFloor);
   }
 

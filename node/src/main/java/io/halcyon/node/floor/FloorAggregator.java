@@ -1,7 +1,8 @@
-package io.halcyon.txn.floor;
+package io.halcyon.node.floor;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
