@@ -62,5 +62,10 @@ public record TableAccess(
     public RowLock defer() {
       return new RowLock(strength, policy, namedOnly, true);
     }
+
+    /// Returns the strength as SQL spells it.
+    public String words() {
+      return strength.words();
+    }
   }
 }

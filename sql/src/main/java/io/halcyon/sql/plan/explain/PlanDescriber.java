@@ -178,7 +178,7 @@ public final class PlanDescriber {
             .withIf(scan.path().reverse(), "Direction", "Backward");
     RowLock lock = access.lock();
     if (lock != null) {
-      node = node.withIf(!lock.namedOnly(), "Lock", lock.strength().words());
+      node = node.withIf(!lock.namedOnly(), "Lock", lock.words());
     }
     PhysicalOperator.Scan fallback = scan.fallback();
     if (fallback != null) {
