@@ -79,8 +79,11 @@ public record Levels(int oldest, int newest) {
   /// lookups and sequences.
   public static final int SPLITS = 13;
 
+  /// From this level on tables have partitions, collations and vectors, and shards run joins.
+  public static final int PARTITIONS = 14;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, SPLITS);
+  public static final Levels BUILD = new Levels(1, PARTITIONS);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

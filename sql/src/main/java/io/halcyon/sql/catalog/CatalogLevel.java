@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 13;
+  static final int NEWEST = 14;
 
   private static final int LOCAL_INDEXES = 13;
 
