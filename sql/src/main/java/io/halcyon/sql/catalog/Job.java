@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.session.SettingValues;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +106,11 @@ public record Job(
             @Override
             public @Nullable String setting(String name) {
               return settings.get(name.toLowerCase(Locale.ROOT));
+            }
+
+            @Override
+            public String shownSetting(String name, String value) {
+              return SettingValues.shown(name, value);
             }
           };
       return new SessionContext(

@@ -18,6 +18,7 @@ import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.system.DescribingServices;
 import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.system.PgTriggers;
 import io.halcyon.sql.system.Rights;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions ask that a catalog alone answers: names of objects, and their definitions. Owned
 /// by the session's thread.
-abstract class CatalogServices implements SessionServices {
+abstract class CatalogServices implements DescribingServices {
   /// Returns the catalog of the statement under way, which is up to date.
   abstract CatalogView view();
 
@@ -94,7 +95,7 @@ abstract class CatalogServices implements SessionServices {
     if (seen == null
         || type == null
         || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
-      return SessionServices.super.typeName(oid, modifier);
+      return DescribingServices.super.typeName(oid, modifier);
     }
     return SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
   }
@@ -123,7 +124,7 @@ abstract class CatalogServices implements SessionServices {
       return InstalledExtensions.of(view().snapshot()).isOn(Extension.CITEXT, view().searchPath());
     }
     if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
-      return SessionServices.super.typeVisible(oid);
+      return DescribingServices.super.typeVisible(oid);
     }
     Domain domain = type.domain();
     SqlType found = view().type(List.of(domain == null ? type.name() : domain.name()));

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.JobListing;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions ask of a session that has a catalog: sequences, locks, rights. The rest is asked
 /// of the session above. Owned by the session's thread.
-final class StoredServices extends CatalogServices {
+final class StoredServices extends CatalogServices implements JobListing {
   private static final long PAUSE_MILLIS_MAX = 50;
 
   private final StoredEngine engine;
@@ -206,8 +207,8 @@ final class StoredServices extends CatalogServices {
   }
 
   @Override
-  public SessionRights sessionRights(SessionContext session) {
-    return new SessionRights(view().snapshot(), session);
+  public void requireSignal(int processId, String owner, SessionContext session) {
+    new SessionRights(view().snapshot(), session).requireSignal(processId, owner);
   }
 
   @Override

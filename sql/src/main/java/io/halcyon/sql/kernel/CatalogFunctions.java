@@ -7,10 +7,10 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
+import io.halcyon.sql.session.RoutineText;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.Measured;
-import io.halcyon.sql.system.FunctionText;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
@@ -38,7 +38,7 @@ final class CatalogFunctions {
     table.oneIn(
         "pg_function_is_visible",
         (Long oid, SessionContext session) -> {
-          FunctionText own = FunctionText.of(oid, session);
+          RoutineText own = session.services().routineText(oid);
           return own == null || own.isVisible();
         });
     // All that there is of these is in pg_catalog.
@@ -55,7 +55,7 @@ final class CatalogFunctions {
         });
     table.one("pg_size_pretty", CatalogFunctions::pretty);
     table.any("PG_char_to_encoding", (a, _) -> encoding((String) of(a[0])));
-    ofFunction(table, "pg_get_function_result", FunctionText::result, CatalogFunctions::result);
+    ofFunction(table, "pg_get_function_result", RoutineText::result, CatalogFunctions::result);
     ofFunction(
         table,
         "pg_get_function_arguments",
@@ -66,7 +66,7 @@ final class CatalogFunctions {
         "pg_get_function_identity_arguments",
         own -> own.arguments(false),
         CatalogFunctions::arguments);
-    ofFunction(table, "pg_get_functiondef", FunctionText::definition, _ -> null);
+    ofFunction(table, "pg_get_functiondef", RoutineText::definition, _ -> null);
     // All bodies are kept as strings.
     table.any("pg_get_function_sqlbody", (_, _) -> null);
     table.any("pg_trigger_depth", (_, session) -> session.services().triggerDepth());
@@ -217,12 +217,12 @@ final class CatalogFunctions {
   private static void ofFunction(
       KernelTable table,
       String name,
-      RowFunction.One<FunctionText> own,
+      RowFunction.One<RoutineText> own,
       RowFunction.One<Long> builtIn) {
     table.oneIn(
         name,
         (Long oid, SessionContext session) -> {
-          FunctionText text = FunctionText.of(oid, session);
+          RoutineText text = session.services().routineText(oid);
           return text == null ? builtIn.apply(oid) : own.apply(text);
         });
   }

@@ -4,7 +4,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.session.SettingValues;
 import io.halcyon.sql.session.SnapshotName;
 import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
@@ -137,7 +136,7 @@ final class SessionFunctions {
             throw new SqlError(
                 SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
           }
-          return SettingValues.shown(name, value);
+          return session.services().shownSetting(name, value);
         });
     table.any(
         "set_config_by_name",
@@ -152,7 +151,7 @@ final class SessionFunctions {
         (a, session) -> {
           String name = (String) of(a[0]);
           String value = session.services().setting(name);
-          return value == null ? null : SettingValues.shown(name, value);
+          return value == null ? null : session.services().shownSetting(name, value);
         });
     table.any(
         "format_type",

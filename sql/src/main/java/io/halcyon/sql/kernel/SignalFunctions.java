@@ -36,7 +36,7 @@ final class SignalFunctions {
     if (found == null) {
       return false;
     }
-    services.sessionRights(session).requireSignal(processId, found.peer().user());
+    services.requireSignal(processId, found.peer().user(), session);
     boolean signalled = services.sessions().signal(processId, signal);
     if (processId == services.processId()) {
       throw SqlError.cancelled();

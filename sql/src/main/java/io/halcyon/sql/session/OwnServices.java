@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.system.DescribingServices;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the session itself tells the functions of one statement. Owned by its thread.
-final class OwnServices implements SessionServices {
+final class OwnServices implements DescribingServices {
   private final SqlSession session;
   private final EngineSession engine;
   private final Settings settings;

@@ -5,12 +5,11 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.role.SessionRights;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -191,6 +190,11 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns a value of a setting as `SHOW` writes it.
+  default String shownSetting(String name, String value) {
+    throw SqlError.unsupported("a setting outside of a session");
+  }
+
   /// Takes an advisory lock.
   ///
   /// @param wait whether to wait until it is free
@@ -217,11 +221,6 @@ public interface SessionServices {
   /// Notifies all who listen to a channel, when the transaction commits.
   default void notifyChannel(String channel, String payload) {
     throw SqlError.unsupported("a notification outside of a session");
-  }
-
-  /// Returns the jobs that a user, the session's, may know of.
-  default List<JobReport> jobs(String user) {
-    return List.of();
   }
 
   /// Returns the channels that the session listens to.
@@ -329,6 +328,16 @@ public interface SessionServices {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
+  /// Returns a user's function as SQL; null if there is none of that OID.
+  default @Nullable RoutineText routineText(long oid) {
+    return null;
+  }
+
+  /// Returns the name of an extension's object, with the schema if needed; null without a catalog.
+  default @Nullable String extensionObjectName(Extension extension, String name) {
+    return null;
+  }
+
   /// Returns how many triggers are running, one within the other.
   default int triggerDepth() {
     return 0;
@@ -419,8 +428,8 @@ public interface SessionServices {
     return Sessions.NONE;
   }
 
-  /// Returns what the user may do with them.
-  default SessionRights sessionRights(SessionContext session) {
+  /// Requires that the user may cancel or end a session of `owner`.
+  default void requireSignal(int processId, String owner, SessionContext session) {
     throw SqlError.unsupported("a signal outside of a session");
   }
 

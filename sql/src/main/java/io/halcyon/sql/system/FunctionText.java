@@ -9,7 +9,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.RoutineText;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,21 +19,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A user's function as SQL that means the same along a reader's search path. Immutable.
-public record FunctionText(FunctionDescriptor function, CatalogView reader) {
+public record FunctionText(FunctionDescriptor function, CatalogView reader) implements RoutineText {
   /// Returns the text of the one of an OID; null if no user has made one.
-  public static @Nullable FunctionText of(long oid, SessionContext session) {
-    CatalogView reader = session.services().seen();
+  public static @Nullable FunctionText of(long oid, @Nullable CatalogView reader) {
     return reader != null
             && reader.snapshot().find((int) oid) instanceof FunctionDescriptor function
         ? new FunctionText(function, reader)
         : null;
   }
 
+  @Override
   public boolean isVisible() {
     return reader.madeFunctions(List.of(function.name())).contains(function);
   }
 
-  /// Returns its name, with the schema if that is needed.
+  @Override
   public String name() {
     return isVisible() ? QuotedName.of(function.name()) : wholeName();
   }
@@ -43,14 +43,14 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
         List.of(reader.snapshot().schemaName(function.schema()), function.name()));
   }
 
-  /// Returns it as a `regprocedure`.
+  @Override
   public String signature() {
     return function.argumentTypes().stream()
         .map(this::type)
         .collect(Collectors.joining(",", name() + "(", ")"));
   }
 
-  /// Returns what stands between its parentheses.
+  @Override
   public String arguments(boolean withDefaults) {
     List<String> all = new ArrayList<>();
     for (Parameter each : function.parameters()) {
@@ -77,7 +77,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
         + type(parameter.type());
   }
 
-  /// Returns what follows its `RETURNS`; null for a procedure.
+  @Override
   public @Nullable String result() {
     if (function.procedure()) {
       return null;
@@ -120,7 +120,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
     return lines.toString();
   }
 
-  /// Returns the statement that would make it, as `pg_get_functiondef` does.
+  @Override
   public String definition() {
     String quote = "$" + function.kind();
     while (function.body().contains(quote)) {

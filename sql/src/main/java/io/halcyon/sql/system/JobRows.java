@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.Job;
+import io.halcyon.sql.catalog.JobListing;
 import io.halcyon.sql.catalog.JobRun;
 import io.halcyon.sql.text.Calendar;
 import java.util.List;
@@ -19,11 +20,13 @@ final class JobRows {
             "halcyon_jobs",
             "job_id int4,status text,table_name name,rows_done int8,fraction_completed float4,user_name name,"
                 + "created timestamptz,finished timestamptz,resumed int4,error text,statement text",
-            (_, session, rows) ->
-                session
-                    .services()
+            (_, session, rows) -> {
+              if (session.services() instanceof JobListing listing) {
+                listing
                     .jobs(session.user())
-                    .forEach(report -> add(report.job(), report.run(), rows))));
+                    .forEach(report -> add(report.job(), report.run(), rows));
+              }
+            }));
   }
 
   private static void add(Job job, @Nullable JobRun run, SystemRows rows) {

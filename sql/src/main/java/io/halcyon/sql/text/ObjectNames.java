@@ -9,9 +9,8 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.session.RoutineText;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.system.FunctionText;
-import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -153,11 +152,11 @@ final class ObjectNames {
           case "regrole" -> roleName(oid, session);
           case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
           case "regproc" -> {
-            FunctionText own = FunctionText.of(oid, session);
+            RoutineText own = session.services().routineText(oid);
             yield own == null ? functionName(oid, session) : own.name();
           }
           case "regprocedure" -> {
-            FunctionText own = FunctionText.of(oid, session);
+            RoutineText own = session.services().routineText(oid);
             yield own == null ? signature(oid, session) : own.signature();
           }
           default -> Long.toString(oid);
@@ -188,10 +187,10 @@ final class ObjectNames {
   /// @param plain what it is called if it is of no extension
   private static String name(Function function, String plain, SessionContext session) {
     Extension extension = Extension.of(function);
-    CatalogView seen = session.services().seen();
-    return extension == null || seen == null
-        ? plain
-        : InstalledExtensions.of(seen.snapshot())
-            .name(extension, function.name(), seen.searchPath());
+    String name =
+        extension == null
+            ? null
+            : session.services().extensionObjectName(extension, function.name());
+    return name == null ? plain : name;
   }
 }
