@@ -3,7 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.Fitted;
+import io.halcyon.sql.session.FieldCoercion;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.JsonNode;
 import io.halcyon.sql.text.TextFormats;
@@ -112,7 +112,8 @@ final class JsonRecordFunctions {
         Object before = base == null || i >= base.values().length ? null : base.values()[i];
         JsonNode member = members.get(field.name());
         values[i] =
-            Fitted.to(field, member == null ? before : value(field, member, before), session);
+            FieldCoercion.get()
+                .toField(field, member == null ? before : value(field, member, before), session);
       }
       return Row.of(type, values);
     }

@@ -2,7 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.session.Fitted;
+import io.halcyon.sql.session.FieldCoercion;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.Types;
@@ -126,7 +126,7 @@ public final class Kernels {
     return value instanceof Row row
             && function.result().equals(Types.RECORD)
             && function.outputs().isEmpty()
-        ? Fitted.assigned(row, types.result(), session)
+        ? FieldCoercion.get().toRowType(row, types.result(), session)
         : value;
   }
 }

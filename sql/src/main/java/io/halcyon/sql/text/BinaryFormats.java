@@ -6,7 +6,7 @@ import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.search.SearchBytes;
 import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
-import io.halcyon.sql.session.Fitted;
+import io.halcyon.sql.session.FieldCoercion;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
@@ -274,10 +274,7 @@ public final class BinaryFormats {
         throw malformed();
       }
       Object value = readPart(field.type(), in, encoding);
-      values[i] =
-          value == null
-              ? null
-              : Fitted.to(field.type(), field.modifier(), value, SessionContext.FOR_TEXTS);
+      values[i] = value == null ? null : FieldCoercion.get().applyModifier(field, value);
     }
     return Row.of(type, values);
   }

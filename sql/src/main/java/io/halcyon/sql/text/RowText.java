@@ -2,7 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.Fitted;
+import io.halcyon.sql.session.FieldCoercion;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -38,7 +38,7 @@ final class RowText {
           at == start
               ? null
               : TextFormats.read(of.type(), of.modifier(), field.toString(), session);
-      values[i] = Fitted.to(of, value, session);
+      values[i] = FieldCoercion.get().toField(of, value, session);
     }
     if (text.charAt(at) != ')') {
       throw malformed(text, "Too many columns.");
