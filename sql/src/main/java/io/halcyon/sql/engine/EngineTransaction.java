@@ -23,6 +23,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
+import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.Deferrals;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's transaction: the storage's, and the catalog as it sees and changes it. Owned by the
 /// session's thread.
-public final class EngineTransaction {
+final class EngineTransaction implements DdlTransaction {
   private final StoredEngine engine;
   private final SchemaBoundTransaction storage;
   private final Supplier<Patience> patience;
@@ -114,6 +115,7 @@ public final class EngineTransaction {
     return storage.scanned(key);
   }
 
+  @Override
   public StorageTransaction storage() {
     return storage;
   }
@@ -123,7 +125,7 @@ public final class EngineTransaction {
     return engine.storage();
   }
 
-  /// Returns the session's temporary tables.
+  @Override
   public TemporaryTables temporary() {
     return temporary;
   }
@@ -492,25 +494,28 @@ public final class EngineTransaction {
     }
   }
 
-  /// Returns the catalog as it is changed here. After a change, call {@link #catalogChanged}.
+  @Override
   public CatalogEdit edit() {
     return edit;
   }
 
-  /// Returns where the ids of new objects come from.
+  @Override
   public ObjectIds ids() {
     return ids;
   }
 
+  @Override
   public CatalogSnapshot snapshot() {
     return edit.snapshot();
   }
 
+  @Override
   public CatalogView view(SessionContext context) {
     return new CatalogView(
         edit.snapshot(), Authority.searchPath(edit.snapshot(), context), SystemTables.byName());
   }
 
+  @Override
   public TableLayout layout(long id) {
     return layouts.layout(id);
   }
@@ -521,10 +526,12 @@ public final class EngineTransaction {
     return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, plans, profile);
   }
 
+  @Override
   public StoredTables tables() {
     return tables;
   }
 
+  @Override
   public Changes changes() {
     if (changes == null) {
       changes =
@@ -548,7 +555,7 @@ public final class EngineTransaction {
     return changes == null ? Map.of() : changes.counts();
   }
 
-  /// The catalog was changed: layouts are made anew. Temporary tables cost it no claims.
+  @Override
   public void catalogChanged() {
     if (edit.changed()) {
       storage.giveUpClaims();

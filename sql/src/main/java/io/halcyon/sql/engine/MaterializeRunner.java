@@ -51,7 +51,19 @@ record MaterializeRunner(
   }
 
   private Materializer materializer(EvaluationContext evaluation) {
-    return new Materializer(now, evaluation.session(), engine.storage());
+    return new Materializer(now, evaluation.session(), engine.storage(), this::load);
+  }
+
+  private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
+    long count = 0;
+    try (RowLoad load = RowLoad.rewriting(now, engine.storage(), table, evaluation)) {
+      for (Batch batch = batches.get(); batch != null; batch = batches.get()) {
+        load.add(batch);
+        count += batch.size();
+      }
+      load.finish();
+    }
+    return count;
   }
 
   /// @param within opens the query in the statement's own transaction

@@ -12,6 +12,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The temporary tables of one session. They are known to it alone, and neither they nor their rows
 /// are stored: they are gone when it ends, whatever ends it. Owned by the session's thread.
-public final class TemporaryTables {
+final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
   private List<Descriptor> known = List.of();
@@ -69,19 +70,17 @@ public final class TemporaryTables {
             .allMatch(column -> catalog.findType(column.declaredType()) != null);
   }
 
-  /// Returns the number for the keys of another one.
+  @Override
   public int nextNumber() {
     return nextNumber--;
   }
 
-  /// Their definitions now take so many bytes as they would be stored.
-  ///
-  /// @throws SqlError 53200 if there is no room for them
+  @Override
   public void defined(long bytes) {
     rows.defined(bytes);
   }
 
-  /// Says what becomes of a table when a transaction commits.
+  @Override
   public void atCommit(TableDescriptor table, OnCommit what) {
     if (what == OnCommit.DROP || what == OnCommit.DELETE_ROWS) {
       atCommit.put(table.id(), what);

@@ -11,9 +11,9 @@ import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 
 /// Runs `ALTER DEFAULT PRIVILEGES`, and grants by it what is made later.
 final class DefaultPrivileges {
-  private final EngineTransaction transaction;
+  private final DdlTransaction transaction;
   private final SessionContext session;
 
-  DefaultPrivileges(EngineTransaction transaction, SessionContext session) {
+  DefaultPrivileges(DdlTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }

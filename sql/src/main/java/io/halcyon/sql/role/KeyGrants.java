@@ -5,10 +5,10 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoleStatement.GrantKeys;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ import java.util.Set;
 /// that only superusers give them away.
 ///
 /// @param session whose statement it is
-record KeyGrants(EngineTransaction transaction, SessionContext session) {
+record KeyGrants(DdlTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantKeys grant) {
     if (!Authority.of(transaction.snapshot(), session).isSuperuser()) {

@@ -9,10 +9,10 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +28,7 @@ public final class Owners {
   /// @throws SqlError 42501 if the session's user does not own it, or is no member of that role;
   ///   42704 if there is no such role
   public static void give(
-      EngineTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
+      DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
     CatalogSnapshot catalog = transaction.snapshot();
     Authority authority = Authority.of(catalog, session);
     authority.requireOwner(object.id());
@@ -105,7 +105,7 @@ public final class Owners {
   /// `REASSIGN OWNED`, of databases and of what is in this one; privileges stay with those who have
   /// them.
   static String reassign(
-      EngineTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
+      DdlTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
     RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
     for (RoleSpec spec : reassign.from()) {
       RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
@@ -121,7 +121,7 @@ public final class Owners {
   ///
   /// @return the objects that they own
   public static List<Descriptor> dispossess(
-      EngineTransaction transaction, SessionContext session, List<RoleSpec> roles) {
+      DdlTransaction transaction, SessionContext session, List<RoleSpec> roles) {
     Set<Integer> owned = new TreeSet<>();
     for (RoleSpec spec : roles) {
       RoleDescriptor role = leaving(transaction, session, spec, "drop");
@@ -145,7 +145,7 @@ public final class Owners {
   }
 
   private static RoleDescriptor leaving(
-      EngineTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
+      DdlTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
     RoleDescriptor role = own(transaction.snapshot(), session, spec);
     if (role.isBuiltIn()) {
       throw new SqlError(

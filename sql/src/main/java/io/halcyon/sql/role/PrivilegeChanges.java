@@ -17,10 +17,10 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RoutineLookup;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -41,10 +41,10 @@ final class PrivilegeChanges {
   private static final Set<Privilege> OF_DATABASES =
       EnumSet.of(Privilege.CREATE, Privilege.TEMPORARY, Privilege.CONNECT);
 
-  private final EngineTransaction transaction;
+  private final DdlTransaction transaction;
   private final SessionContext session;
 
-  PrivilegeChanges(EngineTransaction transaction, SessionContext session) {
+  PrivilegeChanges(DdlTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }

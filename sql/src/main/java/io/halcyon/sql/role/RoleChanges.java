@@ -13,12 +13,12 @@ import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
+import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -47,10 +47,10 @@ public final class RoleChanges {
           "bypassrls",
           Attribute.BYPASS_ROW_SECURITY);
 
-  private final EngineTransaction transaction;
+  private final DdlTransaction transaction;
   private final SessionContext session;
 
-  public RoleChanges(EngineTransaction transaction, SessionContext session) {
+  public RoleChanges(DdlTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }

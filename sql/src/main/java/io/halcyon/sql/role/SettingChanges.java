@@ -5,15 +5,15 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.StoredSettings;
+import io.halcyon.sql.table.DdlTransaction;
 import java.util.Map;
 
 /// Runs `ALTER ROLE … SET` and `ALTER DATABASE … SET`: what later sessions begin with.
-record SettingChanges(EngineTransaction transaction, SessionContext session) {
+record SettingChanges(DdlTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
     CatalogSnapshot catalog = transaction.snapshot();

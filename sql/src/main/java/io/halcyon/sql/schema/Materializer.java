@@ -14,9 +14,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.engine.Outcome;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -28,6 +26,7 @@ import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -36,20 +35,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the rows of queries: `CREATE TABLE AS`, `CREATE` and `REFRESH MATERIALIZED VIEW`. A
 /// materialized view is a table with a query; each refresh stores its rows under new keys, to which
 /// the catalog leads when it commits, so that others read the old ones until then.
 public final class Materializer {
-  private final EngineTransaction transaction;
+  private final DdlTransaction transaction;
   private final SessionContext session;
-  private final Storage storage;
+  private final Loader loader;
   private final Schema schema;
 
-  public Materializer(EngineTransaction transaction, SessionContext session, Storage storage) {
+  /// Writes all rows of a table.
+  public interface Loader {
+    /// Takes batches until there is none, and returns the number of rows.
+    long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext context);
+  }
+
+  public Materializer(
+      DdlTransaction transaction, SessionContext session, Storage storage, Loader loader) {
     this.transaction = transaction;
     this.session = session;
-    this.storage = storage;
+    this.loader = loader;
     this.schema = new Schema(transaction, session, storage);
   }
 
@@ -236,19 +243,19 @@ public final class Materializer {
   private long fill(
       TableDescriptor table, Supplier<BatchSource> source, EvaluationContext context) {
     int width = table.columns().size() - 1; // the last is the hidden key
-    long count = 0;
     transaction.changes().statement(context);
-    try (BatchSource rows = source.get();
-        RowLoad load = RowLoad.rewriting(transaction, storage, table.id(), context)) {
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        // In a view of an earlier version, `*` may stand for more columns by now.
-        List<Vector> values = new ArrayList<>(batch.columns().subList(0, width));
-        values.add(TableMaker.hiddenKeys(batch.size(), session));
-        load.add(new Batch(batch.size(), values));
-        count += batch.size();
-      }
-      load.finish();
+    try (BatchSource rows = source.get()) {
+      return loader.load(table.id(), () -> withHiddenKeys(rows.next(), width), context);
     }
-    return count;
+  }
+
+  private @Nullable Batch withHiddenKeys(@Nullable Batch batch, int width) {
+    if (batch == null) {
+      return null;
+    }
+    // In a view of an earlier version, `*` may stand for more columns by now.
+    List<Vector> values = new ArrayList<>(batch.columns().subList(0, width));
+    values.add(TableMaker.hiddenKeys(batch.size(), session));
+    return new Batch(batch.size(), values);
   }
 }

@@ -25,7 +25,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Authority;
@@ -36,6 +35,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.RowWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs statements that change the schema, in a transaction like any other: others see the change
 /// when it commits, and no transaction commits that has seen the schema before it.
 public final class Schema {
-  private final EngineTransaction transaction;
+  private final DdlTransaction transaction;
   private final SessionContext session;
   private final Storage storage;
   private final IntSupplier positions;
@@ -56,23 +56,20 @@ public final class Schema {
   // Whose the new objects are to be, if the statement says so.
   private @Nullable RoleDescriptor maker;
 
-  public Schema(EngineTransaction transaction, SessionContext session, Storage storage) {
+  public Schema(DdlTransaction transaction, SessionContext session, Storage storage) {
     this(transaction, session, storage, () -> StorageNumbers.ofPosition(storage));
   }
 
   /// @param positions gives the numbers at which new sequences count
   public Schema(
-      EngineTransaction transaction,
-      SessionContext session,
-      Storage storage,
-      IntSupplier positions) {
+      DdlTransaction transaction, SessionContext session, Storage storage, IntSupplier positions) {
     this.positions = positions;
     this.transaction = transaction;
     this.session = session;
     this.storage = storage;
   }
 
-  EngineTransaction transaction() {
+  DdlTransaction transaction() {
     return transaction;
   }
 

@@ -1,21 +1,16 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.role.SetRole;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
@@ -159,7 +154,7 @@ final class SessionStatements {
     String name = set.name();
     // It is undone if the rest of the message fails; a mode holds for that rest.
     session.beginImplicit();
-    String value = set.values().isEmpty() ? null : text(name, set.values());
+    String value = set.values().isEmpty() ? null : SettingText.of(name, set.values());
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.consult(context -> context.services().superuser()));
     }
@@ -211,40 +206,6 @@ final class SessionStatements {
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "SET LOCAL can only be used in transaction blocks");
     }
-  }
-
-  /// Returns the value that `SET` gives a setting.
-  static String text(String name, List<Option.Value> values) {
-    List<String> parts = new ArrayList<>();
-    boolean list = name.equalsIgnoreCase("search_path");
-    for (Option.Value value : values) {
-      String part =
-          switch (value) {
-            case Option.Word(String word) -> word;
-            case Option.Reserved(String word) -> word;
-            case Option.Text(String text) -> text;
-            case Option.Numeral(String text) -> text;
-            case Option.TypeValue(var type) -> type.name().last();
-            case Option.ObjectName(var object) -> String.join(".", object.parts());
-            case Option.IntervalValue(var interval) -> offset(interval);
-            default -> throw SqlError.unsupported("this value of a setting");
-          };
-      parts.add(list ? QuotedName.of(part) : part);
-    }
-    return String.join(", ", parts);
-  }
-
-  /// Returns the time zone that is always so far ahead of UTC.
-  private static String offset(Expression.TypedLiteral literal) {
-    Interval interval =
-        (Interval) TextFormats.read(Types.INTERVAL, -1, literal.value(), SessionContext.FOR_TEXTS);
-    long seconds = interval.micros() / 1_000_000;
-    if (interval.months() != 0 || interval.days() != 0 || Math.abs(seconds) > 18 * 3600) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "invalid value for parameter \"TimeZone\": \"%s\"".formatted(literal.value()));
-    }
-    return ZoneSetting.east((int) seconds);
   }
 
   private void reset(@Nullable String name) {

@@ -32,7 +32,7 @@ public final class StoredSettings {
       case SessionStatement.Reset(_, String name) -> after.remove(name);
       case SessionStatement.Set set when set.values().isEmpty() -> after.remove(set.name());
       case SessionStatement.Set set ->
-          put(after, set.name(), SessionStatements.text(set.name(), set.values()), session);
+          put(after, set.name(), SettingText.of(set.name(), set.values()), session);
       case SessionStatement.SetFromCurrent(_, _, String name) ->
           put(
               after,
