@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.table.EntryLayout.Places;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,9 +33,6 @@ final class DisplacedEntries {
   // Own keys that were ever written. Only the transaction knows which still are: there are
   // savepoints.
   private final Set<Bytes> used = new HashSet<>(0);
-
-  /// The two keys that a row's entry can have; equal if it has no rivals.
-  record Places(byte[] shared, byte[] own) {}
 
   /// @param values that are to be unique
   private record Entry(Places places, @Nullable Object[] values) {}

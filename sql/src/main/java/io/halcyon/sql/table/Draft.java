@@ -109,10 +109,10 @@ public final class Draft implements AutoCloseable {
       EntryLayout index = worker.target().indexNumbered(number).entries();
       boolean own = index.index().primary() && distinct.contains(number);
       if (index.index().unique() && !own) {
-        var _ = storage.look(now -> index.stride(now, index.all(), 1) == null);
+        var _ = storage.look(now -> Strides.of(index, now, index.all(), 1) == null);
         if (index.index().primary()) {
           KeyRange pieces = ValuesApart.all(index.table());
-          var _ = storage.look(now -> index.stride(now, pieces, 1) == null);
+          var _ = storage.look(now -> Strides.of(index, now, pieces, 1) == null);
         }
       }
     }

@@ -12,8 +12,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyRange;
-import io.halcyon.sql.storage.ShardScan;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
@@ -179,19 +177,6 @@ final class EntryLayout {
     return KeyRange.of(prefix().toBytes());
   }
 
-  /// Returns a key before which no shard has many more than so many entries of a range; null if
-  /// that holds of its end. Waits until the shards have resolved all intents in the range that the
-  /// snapshot sees.
-  ///
-  /// @param snapshot has written nothing
-  byte @Nullable [] stride(StorageTransaction snapshot, KeyRange range, int entries) {
-    byte[] counting =
-        new Fragment(table, index.number(), List.of(), List.of(), null, null, entries).toBytes();
-    try (ShardScan scan = snapshot.scanAtShards(range.start(), range.toBefore(), null, counting)) {
-      return scan.stride();
-    }
-  }
-
   /// Returns the key of a row's entry.
   ///
   /// @param row all columns of the table
@@ -200,9 +185,12 @@ final class EntryLayout {
     return key(row, expressions, index.unique());
   }
 
+  /// The two keys that a row's entry can have; equal if it has no rivals.
+  record Places(byte[] shared, byte[] own) {}
+
   /// Returns where a row's entry of a deferrable index can be; such a one has no expressions.
-  DisplacedEntries.Places places(@Nullable Object[] row) {
-    return new DisplacedEntries.Places(key(row, row, true), key(row, row, false));
+  Places places(@Nullable Object[] row) {
+    return new Places(key(row, row, true), key(row, row, false));
   }
 
   private byte[] key(@Nullable Object[] row, @Nullable Object[] expressions, boolean shared) {

@@ -1,10 +1,17 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.error.SqlError;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Where rows and entries of indexes are written to. Owned by one thread.
 interface EntryWrites {
+  /// A key that a row is about to take.
+  ///
+  /// @param taken makes the error for when another has it
+  record Wanted(byte[] key, Supplier<SqlError> taken) {}
+
   void put(byte[] key, byte[] value);
 
   /// Writes a row none of whose key columns has changed.
@@ -31,7 +38,7 @@ interface EntryWrites {
   boolean mayHaveValuesApart();
 
   /// Returns whether keys need not be read, since it is left to the commit to find them absent.
-  default boolean presumeVacant(List<Presumed.Wanted> keys) {
+  default boolean presumeVacant(List<Wanted> keys) {
     return false;
   }
 

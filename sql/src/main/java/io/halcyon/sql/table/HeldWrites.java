@@ -181,7 +181,7 @@ final class HeldWrites implements EntryWrites {
   }
 
   @Override
-  public boolean presumeVacant(List<Presumed.Wanted> keys) {
+  public boolean presumeVacant(List<EntryWrites.Wanted> keys) {
     return presumed.vacant(keys);
   }
 

@@ -6,10 +6,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.EntryWrites.Wanted;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has taken for granted without asking, so that its commit has to find it so
@@ -17,11 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// that a row is there. Only for a statement that is a transaction by itself: its client hears
 /// nothing before the commit. Owned by the session's thread.
 public final class Presumed {
-  /// A key that a row is about to take.
-  ///
-  /// @param taken makes the error for when another has it
-  record Wanted(byte[] key, Supplier<SqlError> taken) {}
-
   private final StorageTransaction transaction;
   private boolean allowed;
   private boolean patched;

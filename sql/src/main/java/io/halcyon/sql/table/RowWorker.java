@@ -141,7 +141,7 @@ public final class RowWorker {
   /// Returns a key before which no shard has many more than so many rows of a range; null if that
   /// holds of its end.
   public byte @Nullable [] stride(StorageTransaction snapshot, KeyRange range, int rows) {
-    return source.rows().stride(snapshot, range, rows);
+    return Strides.of(source.rows(), snapshot, range, rows);
   }
 
   /// Hands out rows as they were, in no order. Columns that are not needed are NULL.

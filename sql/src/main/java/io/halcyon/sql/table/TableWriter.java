@@ -333,7 +333,7 @@ final class TableWriter {
     return displaced != null && index.unique() && index.deferrable();
   }
 
-  private static List<DisplacedEntries.Places> places(Entries entries, Batch rows) {
+  private static List<EntryLayout.Places> places(Entries entries, Batch rows) {
     return IntStream.range(0, rows.size())
         .mapToObj(row -> entries.layout().places(rows.row(row)))
         .toList();
@@ -402,7 +402,7 @@ final class TableWriter {
 
   /// @param old keys that the rows have had; null if they are new
   private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    List<Presumed.Wanted> wanted = new ArrayList<>();
+    List<EntryWrites.Wanted> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
       if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
@@ -420,7 +420,7 @@ final class TableWriter {
           throw duplicate(ofIndex.entries(), rows, index);
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {
-          wanted.add(new Presumed.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
+          wanted.add(new EntryWrites.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
         }
       }
     }
