@@ -3,6 +3,8 @@ package io.halcyon.sql.bind;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -435,5 +437,11 @@ public final class BoundTrees {
                 ? raise(shifted(column, place.applyAsInt(column.index()) - column.index()), -1)
                 : null;
     return InnerRewriting.rewriteExpression(expression, change);
+  }
+
+  /// Returns the type that a value has as a field. A literal is text, unless the row is converted
+  /// before it is made.
+  public static SqlType typeOfField(BoundExpression value) {
+    return value.type().equals(Types.UNKNOWN) ? Types.TEXT : value.type();
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeDetails.Field;
 import io.halcyon.sql.type.Types;
@@ -57,12 +56,6 @@ public final class RowFields {
     return expression instanceof Expression.ColumnRef reference && reference.star()
         ? expression
         : null;
-  }
-
-  /// Returns the type that a value has as a field. A literal is text, unless the row is converted
-  /// before it is made.
-  public static SqlType typeOfField(BoundExpression value) {
-    return value.type().equals(Types.UNKNOWN) ? Types.TEXT : value.type();
   }
 
   /// Returns what makes the fields of a row; null if nothing here does.
@@ -144,8 +137,9 @@ public final class RowFields {
     List<String> names = Row.defaultNames(fields.size());
     List<Field> known =
         IntStream.range(0, fields.size())
-            .mapToObj(
-                i -> new Field(names.get(i), typeOfField(fields.get(i)), fields.get(i).modifier()))
+            .mapToObj(i ->
+                new Field(
+                    names.get(i), BoundTrees.typeOfField(fields.get(i)), fields.get(i).modifier()))
             .toList();
     return new BoundExpression.RowConstructor(
         at, Types.RECORD.withFields(known), -1, List.copyOf(fields), names);

@@ -2,7 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
-import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.type.RowTypeOids;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.List;
@@ -49,7 +49,7 @@ public record WholeRow(SqlType type, List<String> names, List<Integer> places) {
             .map(columns::get)
             .map(column -> new TypeDetails.Field(column.name(), column.type(), column.modifier()))
             .toList();
-    SqlType type = RowTypes.of(id, schema, name, fields);
+    SqlType type = RowTypeOids.typeOf(id, schema, name, fields);
     return type == null ? null : new WholeRow(type, places);
   }
 

@@ -1,5 +1,9 @@
 package io.halcyon.sql.catalog;
 
+import static io.halcyon.sql.type.RowTypeOids.ARRAYS_FROM;
+import static io.halcyon.sql.type.RowTypeOids.RANGE;
+import static io.halcyon.sql.type.RowTypeOids.ROWS_FROM;
+
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -11,12 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The types of the rows of tables and views, and of arrays of these. Nothing of them is stored:
 /// their OIDs follow from the relation's, their fields from its columns. Stateless.
 public final class RowTypes {
-  /// OIDs that nothing else is near to; each range has room for so many relations.
-  private static final int RANGE = 1 << 28;
-
-  private static final int ROWS_FROM = 5 * RANGE;
-  private static final int ARRAYS_FROM = 7 * RANGE;
-
   private RowTypes() {}
 
   /// Returns the id of the relation that a type is of, or whose rows it is an array of; else 0.
@@ -61,14 +59,6 @@ public final class RowTypes {
     return object == null || oid(object) == 0
         ? Types.RECORD
         : Types.compositeOf(oid(object), object.name(), ARRAYS_FROM + object.id(), List.of());
-  }
-
-  /// Returns the type of the rows of a lasting table or view; null if it has none.
-  public static @Nullable SqlType of(
-      long id, String schema, String name, List<TypeDetails.Field> fields) {
-    return id >= RANGE || schema.equals(SchemaDescriptor.TEMPORARY.name())
-        ? null
-        : Types.compositeOf(ROWS_FROM + (int) id, name, ARRAYS_FROM + (int) id, fields);
   }
 
   static @Nullable SqlType find(int oid, CatalogSnapshot catalog) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.sql.type.RowTypeOids;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public record SchemaDescriptor(
 
   /// The schema of a session's temporary tables, which only that session has.
   public static final SchemaDescriptor TEMPORARY =
-      new SchemaDescriptor(2201, DatabaseDescriptor.FIRST_ID, "pg_temp", null);
+      new SchemaDescriptor(2201, DatabaseDescriptor.FIRST_ID, RowTypeOids.TEMPORARY_SCHEMA, null);
 
   public SchemaDescriptor {
     // Schemas that were stored before there were databases name none.

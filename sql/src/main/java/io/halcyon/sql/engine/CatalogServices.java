@@ -17,7 +17,6 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.system.DescribingServices;
 import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.system.PgTriggers;

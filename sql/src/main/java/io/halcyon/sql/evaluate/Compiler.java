@@ -2,7 +2,7 @@ package io.halcyon.sql.evaluate;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.RowFields;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
@@ -197,7 +197,7 @@ final class Compiler {
           ConversionNodes.row(
               compileAll(row.fields()),
               row.names(),
-              Lists.map(row.fields(), RowFields::typeOfField));
+              Lists.map(row.fields(), BoundTrees::typeOfField));
       case BoundExpression.Relabel(_, var type, _, var operand) ->
           ConversionNodes.relabel(compile(operand), operand.type(), type);
       case BoundExpression.TextConversion(_, var type, _, var operand) ->

@@ -2,9 +2,7 @@ package io.halcyon.sql.search;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.Types;
+import io.halcyon.sql.text.IntegerText;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -78,7 +76,7 @@ public record HeadlineOptions(
   private static int number(@Nullable String text, int otherwise) {
     return text == null
         ? otherwise
-        : (Integer) TextFormats.read(Types.INT4, -1, text, SessionContext.FOR_TEXTS);
+        : (int) IntegerText.read(text, Integer.MIN_VALUE, Integer.MAX_VALUE, "integer");
   }
 
   private static void require(boolean holds, String message) {

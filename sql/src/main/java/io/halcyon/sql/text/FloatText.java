@@ -1,6 +1,5 @@
 package io.halcyon.sql.text;
 
-import io.halcyon.sql.session.SessionContext;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -85,29 +84,29 @@ public final class FloatText {
   }
 
   /// Writes a `double precision`.
-  public static String writeDouble(double value, SessionContext session) {
+  public static String writeDouble(double value, int extraDigits) {
     if (!Double.isFinite(value)) {
       return special(value);
     }
     if (value == 0) {
       return 1 / value < 0 ? "-0" : "0";
     }
-    if (session.extraFloatDigits() <= 0) {
-      return rounded(new BigDecimal(value), 15 + session.extraFloatDigits());
+    if (extraDigits <= 0) {
+      return rounded(new BigDecimal(value), 15 + extraDigits);
     }
     return layout(shortest(Double.toString(value), value), 15);
   }
 
   /// Writes a `real`.
-  public static String writeReal(float value, SessionContext session) {
+  public static String writeReal(float value, int extraDigits) {
     if (!Float.isFinite(value)) {
       return special(value);
     }
     if (value == 0) {
       return 1 / value < 0 ? "-0" : "0";
     }
-    if (session.extraFloatDigits() <= 0) {
-      return rounded(new BigDecimal(value), 6 + session.extraFloatDigits());
+    if (extraDigits <= 0) {
+      return rounded(new BigDecimal(value), 6 + extraDigits);
     }
     BigDecimal decimal = new BigDecimal(Float.toString(value));
     if (decimal.precision() == 2) {

@@ -4,13 +4,13 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
 /// Text of integers.
-final class IntegerText {
+public final class IntegerText {
   private static final long OID_MAX = 0xffff_ffffL;
 
   private IntegerText() {}
 
   /// Reads digits with a sign, between spaces.
-  static long read(String text, long min, long max, String typeName) {
+  public static long read(String text, long min, long max, String typeName) {
     int at = Spaces.skip(text, 0);
     boolean negative = at < text.length() && text.charAt(at) == '-';
     if (negative || (at < text.length() && text.charAt(at) == '+')) {

@@ -134,8 +134,8 @@ public final class TextFormats {
       case Double place when type.kind() == SqlType.Kind.ENUM -> type.labels().text(place);
       case Double number ->
           type.oid() == Types.FLOAT4_OID
-              ? FloatText.writeReal(number.floatValue(), session)
-              : FloatText.writeDouble(number, session);
+              ? FloatText.writeReal(number.floatValue(), session.extraFloatDigits())
+              : FloatText.writeDouble(number, session.extraFloatDigits());
       case String text -> type.equals(Types.CHAR) ? StringText.writeSingleByte(text) : text;
       case Numeric numeric -> numeric.toString();
       case Bytes bytes when Types.isNetwork(type) ->
