@@ -209,7 +209,7 @@ public final class CatalogView implements Catalog {
             SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + wanted);
       }
       if (wanted.equals(SchemaDescriptor.TEMPORARY.name())) {
-        throw SqlError.unsupported("a temporary object other than a table");
+        throw SqlError.unsupported("a temporary object other than a table, view or sequence");
       }
       if (schema == null) {
         throw new SqlError(

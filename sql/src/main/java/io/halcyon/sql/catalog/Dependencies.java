@@ -168,7 +168,7 @@ public final class Dependencies {
     return ids;
   }
 
-  private List<Integer> direct(Descriptor object) {
+  List<Integer> direct(Descriptor object) {
     List<Integer> ids = byId(object);
     for (int oid : userTypes(object)) {
       OwnType type = catalog.definitionOf(oid);

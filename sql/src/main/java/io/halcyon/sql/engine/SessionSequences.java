@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -58,7 +59,7 @@ final class SessionSequences {
       @Nullable Authority rights,
       SequenceReserves.@Nullable Knowledge known) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireWritable("nextval()");
+    requireWritable(sequence, "nextval()");
     if (rights != null) {
       requireUse(sequence, rights);
     }
@@ -68,8 +69,8 @@ final class SessionSequences {
     return values;
   }
 
-  private void requireWritable(String function) {
-    if (readOnly.getAsBoolean()) {
+  private void requireWritable(SequenceDescriptor sequence, String function) {
+ if (readOnly.getAsBoolean() && !SchemaDescriptor.isTemporary(sequence)) {
       throw WriteAccess.refused(function);
     }
   }
@@ -116,7 +117,7 @@ final class SessionSequences {
 
   void set(CatalogSnapshot catalog, long oid, SequencePosition to, @Nullable Authority rights) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireWritable("setval()");
+    requireWritable(sequence, "setval()");
     if (rights != null) {
       rights.require(Privilege.UPDATE, sequence.id());
     }

@@ -8,23 +8,28 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDependencies;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.DdlTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The temporary tables of one session. They are known to it alone, and neither they nor their rows
+/// The temporary tables, views and sequences of one session. They are known to it alone, and neither they nor their rows
 /// are stored: they are gone when it ends, whatever ends it. Owned by the session's thread.
 final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
   private List<Descriptor> known = List.of();
   private int nextNumber = -1;
+  private boolean used;
+  private final Map<Integer, ViewDependencies> views = new HashMap<>();
   // The catalog that they were last put over.
   private @Nullable LayoutCache under;
   private @Nullable LayoutCache over;
@@ -37,6 +42,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   void clear() {
     rows.clear();
     atCommit.clear();
+views.clear();
     known = List.of();
     under = null;
     over = null;
@@ -57,14 +63,27 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     if (made == null || committed != under) {
       CatalogSnapshot catalog = committed.snapshot();
       List<Descriptor> left = known.stream().filter(object -> typesOf(object, catalog)).toList();
-      made = committed.over(catalog.with(left, List.of()));
+      made = committed.over(withoutBrokenViews(catalog.with(left, List.of())));
       under = committed;
       over = made;
     }
     return made;
   }
 
+  private CatalogSnapshot withoutBrokenViews(CatalogSnapshot catalog) {
+    List<Integer> broken = new ArrayList<>();
+    views.forEach((id, needed) -> {
+      if (catalog.find(id) != null && !needed.areMetBy(catalog)) {
+        broken.add(id);
+      }
+    });
+    return broken.isEmpty() ? catalog : withoutBrokenViews(catalog.with(List.of(), broken));
+  }
+
   private static boolean typesOf(Descriptor object, CatalogSnapshot catalog) {
+    if (object instanceof ViewDescriptor view) {
+      return view.types().stream().allMatch(type -> catalog.findType(type) != null);
+    }
     return !(object instanceof TableDescriptor table)
         || table.columns().stream()
             .allMatch(column -> catalog.findType(column.declaredType()) != null);
@@ -77,7 +96,8 @@ final class TemporaryTables implements DdlTransaction.Temporary {
 
   @Override
   public void defined(long bytes) {
-    rows.defined(bytes);
+    used |= bytes > 0;
+rows.defined(bytes);
   }
 
   @Override
@@ -120,7 +140,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     }
   }
 
-  /// Drops a table with its sequences, and the foreign keys that refer to it.
+  /// Drops a table with its sequences, and the views and foreign keys that refer to it.
   private static void drop(TableDescriptor table, EngineTransaction transaction) {
     transaction
         .edit()
@@ -130,15 +150,33 @@ final class TemporaryTables implements DdlTransaction.Temporary {
           child.foreignKeys().stream().filter(key -> key.table() != table.id()).toList();
       transaction.edit().put(child.withForeignKeys(kept).next());
     }
-    transaction.edit().remove(table.id());
+    dropWithViews(table.id(), transaction);
+  }
+
+  private static void dropWithViews(int relation, EngineTransaction transaction) {
+    for (Descriptor other : transaction.snapshot().dependents(relation)) {
+      if (other instanceof ViewDescriptor view && view.uses().contains(relation)) {
+        dropWithViews(view.id(), transaction);
+      }
+    }
+    transaction.edit().remove(relation);
   }
 
   /// A transaction has committed.
   void committed(EngineTransaction transaction) {
-    if (nextNumber == -1) {
+    if (nextNumber == -1 && !used) {
       return; // it never had one
     }
     List<Descriptor> now = transaction.snapshot().temporary();
+    if (!now.equals(known) || transaction.edit().changed()) {
+      views.clear();
+      for (Descriptor object : now) {
+        if (object instanceof ViewDescriptor view) {
+          views.put(view.id(), new ViewDependencies(view, transaction.snapshot()));
+        }
+      }
+      over = null;
+    }
     if (!now.equals(known)) {
       known = now;
       under = null;

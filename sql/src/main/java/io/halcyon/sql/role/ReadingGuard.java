@@ -138,9 +138,10 @@ public final class ReadingGuard implements Catalog {
     return catalog.checkOption(view);
   }
 
+  /// A temporary view has no recorded owner, so it lends no privileges.
   private Authority readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
-            && found.has(ViewDescriptor.INVOKER)
+            && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))
         ? Objects.requireNonNullElse(subject, authority)
         : Authority.ofOwner(catalog.snapshot(), (int) view);
   }

@@ -343,14 +343,21 @@ public final class Schema {
         name.at());
   }
 
-  /// Returns the schema for a new table, likewise, which may be temporary.
+  /// Returns the schema for a new table, view or sequence, whose name must be free.
+  ///
+  /// @return null if it is not, and that does not matter
   @Nullable SchemaDescriptor placeTable(
       QualifiedName name, Persistence persistence, boolean ifNot) {
+    return free(schemaFor(name, persistence), name, ifNot);
+  }
+
+  /// Returns the schema that a new relation goes into; the temporary one is created on first use.
+  SchemaDescriptor schemaFor(QualifiedName name, Persistence persistence) {
     List<String> parts = name.parts();
     String given = parts.size() > 1 ? parts.get(parts.size() - 2) : null;
     boolean named = SchemaDescriptor.TEMPORARY.name().equals(given);
     if (persistence != Persistence.TEMPORARY && !named) {
-      return place(name, persistence, ifNot);
+      return view().schemaForNew(parts);
     }
     if (given != null && !named) {
       throw new SqlError(
@@ -362,17 +369,7 @@ public final class Schema {
     if (snapshot().find(SchemaDescriptor.TEMPORARY.id()) == null) {
       transaction.edit().put(SchemaDescriptor.TEMPORARY.in(snapshot().database().id()));
     }
-    return free(SchemaDescriptor.TEMPORARY, name, ifNot);
-  }
-
-  /// Returns the schema for a new relation, whose name must be free.
-  ///
-  /// @return null if it is not, and that does not matter
-  @Nullable SchemaDescriptor place(QualifiedName name, Persistence persistence, boolean ifNot) {
-    if (persistence == Persistence.TEMPORARY) {
-      throw SqlError.unsupported("a temporary relation", name.at());
-    }
-    return free(view().schemaForNew(name.parts()), name, ifNot);
+    return SchemaDescriptor.TEMPORARY;
   }
 
   private @Nullable SchemaDescriptor free(

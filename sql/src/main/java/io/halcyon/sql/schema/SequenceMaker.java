@@ -29,7 +29,7 @@ final class SequenceMaker {
 
   String create(TableStatement.CreateSequence create) {
     SchemaDescriptor place =
-        schema.place(create.name(), create.persistence(), create.ifNotExists());
+        schema.placeTable(create.name(), create.persistence(), create.ifNotExists());
     if (place != null) {
       Values values = new SequenceOptions(typeOf(create.options())).values(create.options());
       SequenceDescriptor made =

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE VIEW`.
 record ViewMaker(Schema schema) {
@@ -36,23 +37,7 @@ record ViewMaker(Schema schema) {
           SqlState.FEATURE_NOT_SUPPORTED,
           "views must not contain data-modifying statements in WITH");
     }
-    Relation there =
-        create.persistence() == Persistence.TEMPORARY
-            ? null
-            : schema
-                .snapshot()
-                .relation(
-                    schema.view().schemaForNew(create.name().parts()).id(), create.name().last());
-    if (create.orReplace() && there != null && !(there instanceof ViewDescriptor)) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(there.name()));
-    }
-    ViewDescriptor replaced =
-        create.orReplace() && there instanceof ViewDescriptor view ? view : null;
-    SchemaDescriptor place =
-        replaced == null
-            ? schema.place(create.name(), create.persistence(), false)
-            : (SchemaDescriptor) schema.snapshot().find(replaced.schema());
+    
     ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
     Literals literals = new Literals();
     List<OutputColumn> columns =
@@ -61,12 +46,9 @@ record ViewMaker(Schema schema) {
     for (int i = 0; i < names.size(); i++) {
       TableMaker.requireNoPseudoType(columns.get(i).type(), names.get(i));
     }
-    if (read.readsTemporary()) {
-      throw SqlError.unsupported("a view of a temporary table", create.at());
-    }
-    if (place == null) {
-      throw new IllegalStateException("no schema");
-    }
+    String text = ViewQuery.text(query, literals, read, schema);
+    SchemaDescriptor place = place(create, read.readsTemporary());
+    ViewDescriptor replaced = replaced(create, place);
     boolean checks = create.checkOption() != CheckOption.NONE;
     if (checks && Lists.any(create.options(), each -> each.name().equals(ViewDescriptor.CHECK))) {
       throw new SqlError(
@@ -80,7 +62,7 @@ record ViewMaker(Schema schema) {
             names,
             columns.stream().map(column -> column.type().declaredOid()).toList(),
             columns.stream().map(OutputColumn::modifier).toList(),
-            ViewQuery.text(query, literals, read, schema),
+            text,
             read.relations(),
             read.names(),
             Map.of(),
@@ -92,6 +74,33 @@ record ViewMaker(Schema schema) {
     }
     put(with(made, create.options(), false));
     return "CREATE VIEW";
+  }
+
+  private SchemaDescriptor place(TableStatement.CreateView create, boolean readsTemporary) {
+    if (readsTemporary && create.persistence() != Persistence.TEMPORARY) {
+      schema.remark("view \"%s\" will be a temporary view".formatted(create.name().last()));
+    }
+    try {
+      return schema.schemaFor(create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
+    } catch (SqlError e) {
+      throw e.nowhere();
+    }
+  }
+
+  /// Returns the view that the new one replaces; null if its name is free.
+  private @Nullable ViewDescriptor replaced(TableStatement.CreateView create, SchemaDescriptor place) {
+    String name = create.name().last();
+    Relation there = create.orReplace() ? schema.snapshot().relation(place.id(), name) : null;
+    if (there instanceof ViewDescriptor view) {
+      return view;
+    }
+    if (there != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(name));
+    }
+    if (schema.snapshot().taken(place.id(), name)) {
+      throw Schema.taken(name);
+    }
+    return null;
   }
 
   /// Returns `WITH RECURSIVE name (columns) AS (query) SELECT columns FROM name`.

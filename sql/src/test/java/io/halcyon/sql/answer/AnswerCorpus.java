@@ -55,6 +55,7 @@ public final class AnswerCorpus {
           "materialized",
           "domain",
           "temporary",
+          "temporary-views",
           "tpch",
           "migration",
           "parts",
