@@ -38,6 +38,13 @@ public interface Catalog {
   /// @param view whose query names it; 0 if the statement does
   default void locked(RelationDescriptor relation, long view) {}
 
+  /// Returns what is told the columns of a relation that are read, inserted or updated.
+  ///
+  /// @param view whose query names it; 0 if the statement does
+  default ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
+    return ColumnUse.UNCHECKED;
+  }
+
   /// Returns what a view demands of rows that are written through it.
   default CheckOption checkOption(long view) {
     return CheckOption.NONE;

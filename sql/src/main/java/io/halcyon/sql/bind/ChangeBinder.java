@@ -107,7 +107,7 @@ public final class ChangeBinder {
           name.at());
     }
     return switch (found.kind()) {
-      case TABLE -> Destination.of(found);
+      case TABLE -> Destination.of(found, context.catalog);
       case VIEW -> view(found, command);
       case MATERIALIZED, UNPOPULATED ->
           throw new SqlError(

@@ -1,8 +1,10 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.BoundChange.Target;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -17,27 +19,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param columns what those of `named` are; null if that is the table
 /// @param views between the statement and the table, the outermost first
+/// @param catalog is told which columns are used
 record Destination(
     RelationDescriptor named,
     RelationDescriptor table,
     @Nullable List<BoundExpression> columns,
-    List<View> views) {
+    List<View> views, Catalog catalog) {
+/// @param columns over the table's
 
   /// @param condition over the table's columns; null if it has all rows
   record View(
-      RelationDescriptor relation,
+      RelationDescriptor relation, List<BoundExpression> columns,
       @Nullable BoundExpression condition,
       boolean barrier,
       CheckOption check) {}
 
-  static Destination of(RelationDescriptor table) {
-    return new Destination(table, table, null, List.of());
+  static Destination of(RelationDescriptor table, Catalog catalog) {
+    return new Destination(table, table, null, List.of(), catalog);
   }
 
   /// Returns a view of this.
-  Destination under(View view, List<BoundExpression> its) {
+  Destination under(View view) {
     return new Destination(
-        view.relation(), table, its, Stream.concat(Stream.of(view), views.stream()).toList());
+        view.relation(), table, view.columns(), Stream.concat(Stream.of(view), views.stream()).toList(), catalog);
   }
 
   /// Returns the id of the view that names the table; 0 if the statement does.
@@ -57,6 +61,26 @@ record Destination(
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }
     scope.typeRows(named.row());
+    scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));
+  }
+
+  /// Reports that the columns at some places are given values, in each view and in the table.
+  void reportWrites(Command command, List<Integer> places) {
+    places.forEach(catalog.columnUse(named, 0, command)::add);
+    if (views.isEmpty()) {
+      return;
+    }
+    List<Integer> ordinals = Lists.map(places, place -> ordinal(place, command == Command.INSERT ? "insert into" : "update"));
+    for (int i = 1; i < views.size(); i++) {
+      View view = views.get(i);
+      ColumnUse use = catalog.columnUse(view.relation(), views.get(i - 1).relation().id(), command);
+      for (int place = 0; place < view.columns().size(); place++) {
+        if (view.columns().get(place) instanceof BoundExpression.Column column && ordinals.contains(column.index())) {
+          use.add(place);
+        }
+      }
+    }
+    ordinals.forEach(catalog.columnUse(table, innermost(), command)::add);
   }
 
   /// Returns those of the table's rows that the views show.

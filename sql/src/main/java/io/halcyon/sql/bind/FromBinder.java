@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
@@ -194,6 +195,7 @@ final class FromBinder {
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     scope.typeRows(found.row());
+scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);

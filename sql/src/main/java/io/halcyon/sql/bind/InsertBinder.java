@@ -44,6 +44,7 @@ final class InsertBinder {
           insert.columns().get(source.columns().size()).at());
     }
     List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
+aim.named().reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
     if (isPlain(insert.source())
         && !InsertedParts.areIn(insert)
         && source instanceof BoundQuery.Rows one
@@ -208,7 +209,8 @@ final class InsertBinder {
           "INSERT has more target columns than expressions",
           insert.columns().get(given.size()).at());
     }
-    ExpressionBinder expressions = changes.expressions(scope, Clause.VALUES);
+    aim.named().reportWrites(Command.INSERT, named.places().subList(0, given.size()));
+ExpressionBinder expressions = changes.expressions(scope, Clause.VALUES);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
     List<@Nullable BoundExpression> values = new ArrayList<>();
     for (int ordinal = 0; ordinal < target.relation().columns().size(); ordinal++) {

@@ -1,7 +1,6 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.OperatorName;
-import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.Join;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
@@ -10,7 +9,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Binds one `JOIN` of `FROM`.
@@ -25,11 +23,11 @@ record JoinBinder(
     boolean rightOptional = kind == Kind.LEFT || kind == Kind.FULL;
     BoundQuery left = side(join.left(), leftOptional).rows();
     int leftWidth = scope.width();
-    List<Scope.Named> leftColumns = shown();
+    List<Scope.Named> leftColumns = scope.columns();
     scope.refuseReferences(leftOptional);
     FromBinder.Item right = side(join.right(), rightOptional);
     scope.refuseReferences(false);
-    List<Scope.Named> all = shown();
+    List<Scope.Named> all = scope.columns();
     Limits.requireJoin(all.size(), join.at());
 
     BoundExpression condition = null;
@@ -93,9 +91,7 @@ record JoinBinder(
     return ((BoundQuery.Filter) BoundTrees.withoutRowAround(carrier)).condition();
   }
 
-  private List<Scope.Named> shown() {
-    return Objects.requireNonNull(scope.star(List.of(), new Position(0)));
-  }
+  
 
   private @Nullable BoundExpression using(
       Kind kind, List<Scope.Named> left, List<Scope.Named> right) {

@@ -51,8 +51,8 @@ public final class Scope {
       Shape shape,
       long table,
       @Nullable List<BoundExpression> computed,
-      @Nullable WholeRow row) {
-    Source(
+      @Nullable WholeRow row, Traits traits) {
+ Source(
         String name,
         @Nullable String schema,
         List<OutputColumn> columns,
@@ -60,16 +60,21 @@ public final class Scope {
         Shape shape,
         long table,
         @Nullable List<BoundExpression> computed) {
-      this(name, schema, columns, first, shape, table, computed, null);
+      this(name, schema, columns, first, shape, table, computed, null, new Traits());
     }
 
     Source optional() {
-      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row);
+      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row, traits);
     }
 
     Source shifted(int offset) {
-      return new Source(name, schema, columns, first + offset, shape, table, computed, row);
+      return new Source(name, schema, columns, first + offset, shape, table, computed, row, traits);
     }
+  }
+
+  /// What is said of an item after it has been added; its copies in other scopes share it.
+  private static final class Traits {
+    private ColumnUse reads = ColumnUse.UNCHECKED;
   }
 
   /// What the name of a `FROM` item means as a value.
@@ -85,7 +90,16 @@ public final class Scope {
   /// What a bare name means, and what `*` shows.
   ///
   /// @param source the item it is of; empty for a merged column
-  public record Named(String name, BoundExpression expression, String source) {}
+  /// @param onRead reports that the column is used
+  public record Named(String name, BoundExpression expression, String source, Runnable onRead) {
+    public Named(String name, BoundExpression expression, String source) {
+      this(name, expression, source, () -> {});
+    }
+
+    private Named as(BoundExpression other) {
+      return new Named(name, other, source, onRead);
+    }
+  }
 
   /// Returns the scope around this one.
   @Nullable Scope outer() {
@@ -172,8 +186,18 @@ public final class Scope {
             last.first(),
             last.shape(),
             last.table(),
-            last.computed(),
-            row));
+            last.computed(), row, last.traits()));
+  }
+
+  /// Has the uses of the columns of the item added last reported.
+  void reportReads(ColumnUse reads) {
+    sources.getLast().traits().reads = reads;
+  }
+
+  /// Has them reported as uses of the columns that it renames.
+  private void forwardReads(List<Named> columns) {
+    List<Named> all = List.copyOf(columns);
+    reportReads(place -> (place < 0 ? all : List.of(all.get(place))).forEach(each -> each.onRead().run()));
   }
 
   /// Returns the name of the item added last.
@@ -201,7 +225,7 @@ public final class Scope {
             last.shape(),
             last.table(),
             computed,
-            last.row()));
+            last.row(), last.traits()));
     width++;
   }
 
@@ -222,10 +246,14 @@ public final class Scope {
     sources.add(source);
     for (int i = 0; i < columns.size(); i++) {
       if (!columns.get(i).name().isEmpty()) {
-        shown.add(new Named(columns.get(i).name(), reference(source, i, 0, NOWHERE), name));
+        shown.add(column(source, i, NOWHERE));
       }
     }
     width += added;
+  }
+
+  private static Named column(Source source, int place, Position at) {
+    return new Named(source.columns().get(place).name(), reference(source, place, 0, at), source.name(), () -> source.traits().reads.add(place));
   }
 
   /// Tables without aliases may have one name if their schemas tell them apart.
@@ -247,7 +275,7 @@ public final class Scope {
     }
     for (Named named : join.shown) {
       shown.add(
-          new Named(named.name(), BoundTrees.shift(named.expression(), width), named.source()));
+          named.as(BoundTrees.shift(named.expression(), width)));
     }
     width += join.width;
   }
@@ -266,7 +294,8 @@ public final class Scope {
         FromBinder.named(columnsOf(join.shown), alias, name),
         Lists.map(join.shown, Named::expression),
         join.width);
-    join.sources.forEach(source -> hide(source.name()));
+    forwardReads(join.shown);
+join.sources.forEach(source -> hide(source.name()));
   }
 
   /// Gives all its columns a further name to be qualified by.
@@ -286,8 +315,8 @@ public final class Scope {
             0,
             Shape.ROW,
             0,
-            Lists.map(merged, Named::expression),
-            null));
+            Lists.map(merged, Named::expression)));
+forwardReads(merged);
   }
 
   private static List<OutputColumn> columnsOf(List<Named> columns) {
@@ -301,7 +330,9 @@ public final class Scope {
   ///
   /// @param at where it is shown: those that are merged come first, in their order
   void merge(int at, Named left, Named right, BoundExpression expression) {
-    shown.remove(left);
+    left.onRead().run();
+right.onRead().run();
+shown.remove(left);
     shown.remove(right);
     shown.add(at, new Named(left.name(), expression, ""));
   }
@@ -384,6 +415,7 @@ public final class Scope {
     }
     Source source = tables.getFirst();
     requireReferable(source.name(), at);
+source.traits().reads.add(ColumnUse.SYSTEM);
     return BoundTrees.raise(
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
@@ -398,6 +430,7 @@ public final class Scope {
         throw ambiguous(name, at);
       }
       requireReferable(named.source(), at);
+named.onRead().run();
       found = BoundTrees.raise(BoundTrees.placed(named.expression(), at), levels);
     }
     return found;
@@ -415,7 +448,8 @@ public final class Scope {
         if (found != null) {
           throw ambiguous(name, at);
         }
-        found = reference(source, i, levels, at);
+        source.traits().reads.add(i);
+found = reference(source, i, levels, at);
       }
     }
     return found;
@@ -476,7 +510,8 @@ public final class Scope {
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
       Source source = scope.item(List.of(name), at);
       if (source != null) {
-        return BoundTrees.raise(row(source, at), levels);
+        source.traits().reads.add(ColumnUse.WHOLE_ROW);
+return BoundTrees.raise(row(source, at), levels);
       }
       levels++;
     }
@@ -535,22 +570,25 @@ public final class Scope {
     return Lists.any(sources, source -> source.name().equals(name));
   }
 
+  /// Returns the columns that bare names may mean, without counting them as read.
+  List<Named> columns() {
+    return List.copyOf(shown);
+  }
+
+  private static List<Named> read(List<Named> columns) {
+    columns.forEach(each -> each.onRead().run());
+    return columns;
+  }
+
   /// Returns all columns of all items, or of the named one; null if there is none of that name.
   public @Nullable List<Named> star(List<String> parts, Position at) {
     if (parts.isEmpty()) {
-      return shown.stream()
-          .map(named ->
-              new Named(named.name(), BoundTrees.placed(named.expression(), at), named.source()))
-          .toList();
+      return read(Lists.map(shown, named -> named.as(BoundTrees.placed(named.expression(), at))));
     }
     String name = parts.getLast();
     Source source = item(parts, at);
     if (source != null) {
-      return IntStream.range(0, source.columns().size())
-          .filter(i -> !source.columns().get(i).name().isEmpty())
-          .mapToObj(
-              i -> new Named(source.columns().get(i).name(), reference(source, i, 0, at), name))
-          .toList();
+      return read(IntStream.range(0, source.columns().size()).filter(i -> !source.columns().get(i).name().isEmpty()).mapToObj(i -> column(source, i, at)).toList());
     }
     List<Named> around = outer == null ? null : outer.star(parts, at);
     return around == null

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.ChangeBinder.Aim;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.HashMap;
@@ -60,6 +61,7 @@ final class SetClause {
       }
     }
     requireOnce(assignments);
+aim.named().reportWrites(Command.UPDATE, assignments.stream().flatMap(each -> each.targets().stream()).map(aim.named()::place).toList());
     return bound;
   }
 

@@ -101,11 +101,11 @@ public final class UpdatableViews {
     Query query = relation.definition();
     if (query == null) {
       return relation.kind() == RelationDescriptor.Kind.TABLE
-          ? new Found(Destination.of(relation))
+          ? new Found(Destination.of(relation, context.catalog))
           : new Refusal(relation, NOT_ONE_TABLE);
     }
     if (command != null && context.catalog.isTriggered(relation.id(), command)) {
-      return new Found(Destination.of(relation));
+      return new Found(Destination.of(relation, context.catalog));
     }
     String kind = kindByText(query);
     if (kind != null) {
@@ -155,6 +155,7 @@ public final class UpdatableViews {
     List<BoundExpression> computed =
         below instanceof Found(Destination found) ? found.columns() : null;
     Scope scope = scope(from, base, computed);
+scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     SelectBinder.Parts parts =
         new SelectBinder(context, queries, scope, select).parts(query, select);
     parts.columns().forEach(context.expansion::copied);
@@ -167,11 +168,11 @@ public final class UpdatableViews {
     }
     Destination.View own =
         new Destination.View(
-            view,
+            view, parts.columns().subList(0, view.columns().size()),
             parts.condition(),
             context.catalog.isBarrier(view.id()),
             context.catalog.checkOption(view.id()));
-    return new Found(under.under(own, parts.columns().subList(0, view.columns().size())));
+    return new Found(under.under(own));
   }
 
   private static Scope scope(

@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.ValueLimit;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the catalog as one transaction changes it. Each router keeps all of it, some versions at
@@ -52,6 +53,9 @@ final class CatalogSize {
   static long of(@Nullable Descriptor object) {
     if (object instanceof RoleDescriptor role) {
       long grants = (long) role.owns().size() + role.privileges().size() + role.forgone().size();
+for (Set<AclEntry> entries : role.entries().values()) {
+grants += entries.size();
+}
       return CatalogStore.format(role.withoutObjects()).length + GRANT_BYTES * grants;
     }
     return object == null ? 0 : CatalogStore.format(object).length;

@@ -1,10 +1,14 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +86,29 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
   /// Returns which relations its query names, by id.
   default List<Integer> uses() {
     return List.of();
+  }
+
+  /// Returns the names of its visible columns by their `attnum`s; none for a sequence.
+  default Map<Integer, String> numberedColumns() {
+    Map<Integer, String> all = new TreeMap<>();
+    if (this instanceof TableDescriptor table) {
+      Lists.filter(table.columns(), each -> !each.hidden()).forEach(each -> all.put(each.id(), each.name()));
+    } else if (this instanceof ViewDescriptor view) {
+      view.columns().forEach(name -> all.put(all.size() + 1, name));
+    }
+    return all;
+  }
+
+  /// Returns the `attnum` of a column.
+  ///
+  /// @throws SqlError 42703 if it has none of that name
+  default int columnNumber(String column) {
+    for (Map.Entry<Integer, String> each : numberedColumns().entrySet()) {
+      if (each.getValue().equals(column)) {
+        return each.getKey();
+      }
+    }
+    throw new SqlError(SqlState.UNDEFINED_COLUMN, "column \"%s\" of relation \"%s\" does not exist".formatted(column, name()));
   }
 
   /// Returns what statements call it.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.text.Calendar;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param defaults privileges that it gets on objects that others make from now on
 /// @param settings that its sessions begin with, in any database
 /// @param forgone privileges that have been revoked from it on objects that it owns
+/// @param entries privileges that are not {@linkplain AclEntry#plain plain}
 public record RoleDescriptor(
     int id,
     String name,
@@ -41,7 +43,8 @@ public record RoleDescriptor(
     Set<DefaultPrivilege> defaults,
     Map<String, String> settings,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<Privilege>> forgone,
-    @Nullable String comment)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<AclEntry>> entries,
+@Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
   private static final int KEY_VALUE_ID = 11;
@@ -64,7 +67,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
-          Map.of(),
+          Map.of(), Map.of(),
           null);
 
   /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
@@ -83,7 +86,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
-          Map.of(),
+          Map.of(), Map.of(),
           null);
 
   /// Whose members may read and write all keys of the key-value interface.
@@ -102,7 +105,7 @@ public record RoleDescriptor(
           ALL_KEYS,
           Set.of(),
           Map.of(),
-          Map.of(),
+          Map.of(), Map.of(),
           null);
 
   /// What a role may do by itself; not passed on to members.
@@ -162,6 +165,7 @@ public record RoleDescriptor(
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
     settings = settings == null ? Map.of() : Map.copyOf(settings);
     forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
+entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -246,11 +250,20 @@ public record RoleDescriptor(
   /// Returns whether it has a privilege itself, by owning an object or by a grant.
   public boolean has(Privilege privilege, int object) {
     return (owns.contains(object) && !forgoneOn(object).contains(privilege))
-        || privileges.getOrDefault(object, Set.of()).contains(privilege);
+        || privileges.getOrDefault(object, Set.of()).contains(privilege) || Lists.any(entriesOn(object), each -> each.covers(privilege, AclEntry.WHOLE));
   }
 
-  private static Map<Integer, Set<Privilege>> replacing(
-      Map<Integer, Set<Privilege>> sets, int object, Set<Privilege> values) {
+  public Set<AclEntry> entriesOn(int object) {
+    return entries.getOrDefault(object, Set.of());
+  }
+
+  public RoleDescriptor withEntries(int object, Set<AclEntry> others) {
+    Draft draft = new Draft(this);
+    draft.entries = replacing(entries, object, others);
+    return draft.done();
+  }
+
+  private static <T> Map<Integer, Set<T>> replacing(Map<Integer, Set<T>> sets, int object, Set<T> values) {
     return IdMap.copyOf(sets).with(object, values.isEmpty() ? null : Set.copyOf(values));
   }
 
@@ -260,13 +273,13 @@ public record RoleDescriptor(
         object,
         owns.contains(object),
         privileges.getOrDefault(object, Set.of()),
-        forgoneOn(object));
+        forgoneOn(object), entriesOn(object));
   }
 
   RoleDescriptor with(Grant grant) {
     return ownerOf(IdSet.copyOf(owns).with(List.of(grant.object()), grant.owns()))
         .with(grant.object(), grant.privileges())
-        .forgoing(grant.object(), grant.forgone());
+        .forgoing(grant.object(), grant.forgone()).withEntries(grant.object(), grant.entries());
   }
 
   /// Returns it with the ownership and object privileges of another version of itself.
@@ -275,6 +288,7 @@ public record RoleDescriptor(
     draft.privileges = other.privileges;
     draft.owns = other.owns;
     draft.forgone = other.forgone;
+draft.entries = other.entries;
     return draft.done();
   }
 
@@ -283,6 +297,7 @@ public record RoleDescriptor(
     Set<Integer> ids = new TreeSet<>(IdSet.copyOf(owns).diff(IdSet.copyOf(other.owns)));
     ids.addAll(IdMap.copyOf(privileges).diff(IdMap.copyOf(other.privileges)));
     ids.addAll(IdMap.copyOf(forgone).diff(IdMap.copyOf(other.forgone)));
+ids.addAll(IdMap.copyOf(entries).diff(IdMap.copyOf(other.entries)));
     return ids.stream().filter(object -> !grantOn(object).equals(other.grantOn(object))).toList();
   }
 
@@ -312,6 +327,7 @@ public record RoleDescriptor(
     draft.privileges = Map.of();
     draft.owns = Set.of();
     draft.forgone = Map.of();
+draft.entries = Map.of();
     return draft.done();
   }
 
@@ -349,6 +365,7 @@ public record RoleDescriptor(
     private Set<DefaultPrivilege> defaults;
     private Map<String, String> settings;
     private Map<Integer, Set<Privilege>> forgone;
+private Map<Integer, Set<AclEntry>> entries;
     private @Nullable String comment;
 
     Draft(RoleDescriptor from) {
@@ -366,6 +383,7 @@ public record RoleDescriptor(
       defaults = from.defaults;
       settings = from.settings;
       forgone = from.forgone;
+entries = from.entries;
       comment = from.comment;
     }
 
@@ -384,8 +402,7 @@ public record RoleDescriptor(
           keys,
           defaults,
           settings,
-          forgone,
-          comment);
+          forgone, entries, comment);
     }
   }
 }

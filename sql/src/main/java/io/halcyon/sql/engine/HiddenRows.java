@@ -33,6 +33,6 @@ final class HiddenRows {
             .contains(error.sqlState());
     return conflict
         && !user.isSuperuser()
-        && Lists.any(view.snapshot().secured(), user::isUnderPoliciesOf);
+        && (user.hasHiddenColumns() || Lists.any(view.snapshot().secured(), user::isUnderPoliciesOf));
   }
 }

@@ -476,6 +476,11 @@ final class StoredServices extends CatalogServices implements JobListing {
   }
 
   @Override
+  public @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
+    return new PrivilegeQuestion(view().snapshot(), Objects.requireNonNull(authority), this::relation).mayOnColumn(role, table, column, privileges);
+  }
+
+  @Override
   public @Nullable Acting acting() {
     return above.acting();
   }

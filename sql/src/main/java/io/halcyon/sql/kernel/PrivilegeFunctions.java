@@ -19,8 +19,7 @@ final class PrivilegeFunctions {
         List.of(Asked.TABLE, Asked.SEQUENCE, Asked.SCHEMA, Asked.DATABASE, Asked.FUNCTION)) {
       define(table, "has_" + kind.name().toLowerCase(java.util.Locale.ROOT) + "_privilege", kind);
     }
-    // Nothing is granted on single columns.
-    define(table, "has_any_column_privilege", Asked.TABLE);
+    defineForColumns(table);
     define(table, "pg_has_role", Asked.ROLE);
     table.any(
         "row_security_active",
@@ -45,6 +44,18 @@ final class PrivilegeFunctions {
             function + role + object,
             (a, session) ->
                 session.services().may(a[0], kind, object(kind, a[1], session), (String) of(a[2])));
+      }
+    }
+  }
+
+  private static void defineForColumns(KernelTable table) {
+    for (String role : List.of("", "_name", "_id")) {
+      int at = role.isEmpty() ? 0 : 1;
+      for (String relation : List.of("_name", "_id")) {
+        table.any("has_any_column_privilege" + role + relation, (a, session) -> session.services().mayOnColumn(at == 0 ? null : a[0], of(a[at]), null, (String) of(a[at + 1])));
+        for (String column : List.of("_name", "_attnum")) {
+          table.any("has_column_privilege" + role + relation + column, (a, session) -> session.services().mayOnColumn(at == 0 ? null : a[0], of(a[at]), a[at + 1], (String) of(a[at + 2])));
+        }
       }
     }
   }

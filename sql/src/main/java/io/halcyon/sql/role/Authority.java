@@ -1,6 +1,7 @@
 package io.halcyon.sql.role;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -18,8 +19,12 @@ import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a session's user may do, by one version of the catalog. Immutable.
@@ -183,6 +188,67 @@ public final class Authority {
     }
   }
 
+  /// @param column its `attnum`
+  public boolean mayOnColumn(Privilege privilege, int relation, int column) {
+    return may(privilege, relation) || hasEntry(relation, each -> each.covers(privilege, column));
+  }
+
+  public boolean mayOnAnyColumn(Privilege privilege, int relation) {
+    return may(privilege, relation) || hasEntry(relation, each -> each.privilege() == privilege);
+  }
+
+  /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE whole} object.
+  public boolean mayGrant(Privilege privilege, int object, int column) {
+    return owns(object) || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
+  }
+
+  private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
+    return Lists.any(rights, each -> Lists.any(each.entriesOn(object), wanted));
+  }
+
+  /// Returns whether the user has column privileges on a relation without `SELECT` on all of it.
+  public boolean hasHiddenColumns() {
+    return Lists.any(rights, each -> Lists.any(each.entries().keySet(), object -> hasEntry(object, entry -> entry.column() != AclEntry.WHOLE) && !may(Privilege.SELECT, object)));
+  }
+
+  /// Returns the id of the role as which the user grants or revokes: the owner, or else the first of
+  /// its roles that has the most of the grant options.
+  int grantor(Set<Privilege> privileges, int object, int column) {
+    if (owns(object)) {
+      return catalog.owner(object).id();
+    }
+    int best = Objects.requireNonNullElse(role, catalog.everybody()).id();
+    for (RoleDescriptor each : rights) {
+      if (options(each.id(), privileges, object, column).size() > options(best, privileges, object, column).size()) {
+        best = each.id();
+      }
+    }
+    return best;
+  }
+
+  /// Returns those of some privileges that the user may grant as one of its roles.
+  List<Privilege> options(int grantor, Set<Privilege> privileges, int object, int column) {
+    Set<AclEntry> held = catalog.find(grantor) instanceof RoleDescriptor found ? found.entriesOn(object) : Set.of();
+    return Lists.filter(privileges, privilege -> owns(object) || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
+  }
+
+  /// Requires a privilege on some columns, by `attnum`; if none is given, on any.
+  ///
+  /// @throws SqlError 42501 if the user lacks it
+  public void requireColumns(Privilege privilege, int relation, Collection<Integer> columns) {
+    if (!mayOnAnyColumn(privilege, relation) || Lists.any(columns, column -> !mayOnColumn(privilege, relation, column))) {
+      require(privilege, relation);
+    }
+  }
+
+  /// Like {@link #requireColumns}, with the schema that the relation is in.
+  public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
+    if (catalog.find(relation) instanceof Relation found) {
+      require(Privilege.USAGE, found.schema());
+    }
+    requireColumns(privilege, relation, columns);
+  }
+
   /// Like {@link #require}, with the schema that a relation is in.
   public void requireOn(Privilege privilege, int relation) {
     if (catalog.find(relation) instanceof Relation found) {
@@ -198,7 +264,7 @@ public final class Authority {
     }
   }
 
-  private String described(int object) {
+  String described(int object) {
     Descriptor found = catalog.find(object);
     return switch (found) {
       case null -> "an object that is gone";

@@ -1,7 +1,9 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -18,7 +20,6 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +54,9 @@ public final class ChangeGuard {
       judge(authority, statement, before, all.stream().filter(allowed.negate()).toList());
     }
     for (Descriptor now : Difference.written(Difference.between(before, edit.snapshot()))) {
+      if (now instanceof TableDescriptor table && Acl.hasEntries(before, table.id())) {
+        revokeOnDroppedColumns(table, edit);
+      }
       if (before.find(now.id()) != null || !isOwned(now)) {
         continue;
       }
@@ -65,6 +69,13 @@ public final class ChangeGuard {
       }
       DefaultPrivileges.grant(edit, now);
     }
+  }
+
+  private static void revokeOnDroppedColumns(TableDescriptor table, CatalogEdit edit) {
+    Set<Integer> left = table.numberedColumns().keySet();
+    Acl acl = Acl.of(edit.snapshot(), table.id());
+    acl.revoke(each -> each.column() != AclEntry.WHOLE && !left.contains(each.column()), false, true);
+    acl.changes().forEach(edit::put);
   }
 
   /// The statements about roles and databases have rules of their own.
@@ -136,23 +147,20 @@ public final class ChangeGuard {
   private static void requireReferences(
       Authority authority, @Nullable Descriptor old, Descriptor now, Set<Integer> made) {
     if (now instanceof TableDescriptor table) {
-      List<Integer> referred = new ArrayList<>(referred(table));
-      if (old instanceof TableDescriptor before) {
-        referred.removeAll(referred(before));
+      List<ForeignKeyDescriptor> known = old instanceof TableDescriptor before ? before.foreignKeys() : List.of();
+      for (ForeignKeyDescriptor key : table.foreignKeys()) {
+        if (key.table() != table.id() && !made.contains(key.table()) && !Lists.any(known, each -> each.table() == key.table() && each.referenced().equals(key.referenced()))) {
+          authority.requireOn(Privilege.REFERENCES, key.table(), key.referenced());
+        }
       }
-      referred.stream()
-          .filter(other -> other != table.id() && !made.contains(other))
-          .forEach(other -> authority.requireOn(Privilege.REFERENCES, other));
     }
     if (now instanceof Relation relation) {
       List<Integer> known = old instanceof Relation before ? before.uses() : List.of();
       relation.uses().stream()
           .filter(used -> !known.contains(used) && !made.contains(used))
-          .forEach(used -> authority.requireOn(Privilege.SELECT, used));
+          .forEach(used -> authority.requireOn(Privilege.SELECT, used, List.of()));
     }
   }
 
-  private static List<Integer> referred(TableDescriptor table) {
-    return table.foreignKeys().stream().map(ForeignKeyDescriptor::table).toList();
-  }
+  
 }

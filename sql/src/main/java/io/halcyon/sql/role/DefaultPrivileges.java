@@ -1,9 +1,11 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.AlterDefaultPrivileges;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
 import io.halcyon.sql.ast.RoleStatement.GrantTarget;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DefaultPrivilege;
@@ -14,11 +16,11 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.table.DdlTransaction;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Runs `ALTER DEFAULT PRIVILEGES`, and grants by it what is made later.
 final class DefaultPrivileges {
@@ -33,16 +35,31 @@ final class DefaultPrivileges {
   /// @return the command tag
   String run(AlterDefaultPrivileges alter) {
     GrantPrivileges grant = alter.action();
-    PrivilegeChanges.requireNoGrantor(grant);
+    if (Lists.any(grant.privileges(), each -> !each.columns().isEmpty())) {
+      throw new SqlError(PrivilegeChanges.INVALID_GRANT_OPERATION, "default privileges cannot be set for columns");
+    }
     Set<DefaultPrivilege> named = named(alter);
     for (RoleSpec grantee : grant.grantees()) {
-      RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
+      RoleDescriptor role = PrivilegeChanges.grantee(grant, grantee, transaction.snapshot(), session);
       Set<DefaultPrivilege> all = new HashSet<>(role.defaults());
-      if (grant.grant() ? all.addAll(named) : all.removeAll(named)) {
+      named.forEach(each -> apply(grant, each, each.isBuiltInFor(role.id(), transaction.snapshot()), all));
+      if (!all.equals(role.defaults())) {
         transaction.edit().put(role.withDefaults(all));
       }
     }
     return "ALTER DEFAULT PRIVILEGES";
+  }
+
+  /// Only what differs from the built-in defaults is stored.
+  private static void apply(GrantPrivileges grant, DefaultPrivilege plain, boolean builtIn, Set<DefaultPrivilege> stored) {
+    boolean hadOption = stored.remove(plain.with(true, false));
+    boolean wasRevoked = stored.remove(plain.with(false, true));
+    boolean had = stored.remove(plain) || hadOption || (builtIn && !wasRevoked);
+    boolean has = grant.grant() || (had && grant.grantOption());
+    boolean option = grant.grant() && (hadOption || grant.grantOption());
+    if (option || has != builtIn) {
+      stored.add(plain.with(option, !has));
+    }
   }
 
   private Set<DefaultPrivilege> named(AlterDefaultPrivileges alter) {
@@ -56,7 +73,7 @@ final class DefaultPrivileges {
       RoleDescriptor owner = Owners.own(transaction.snapshot(), session, spec);
       for (int schema : schemas(alter, kind)) {
         for (Privilege privilege : PrivilegeChanges.privileges(alter.action(), kind)) {
-          named.add(new DefaultPrivilege(owner.id(), schema, kind, privilege));
+          named.add(new DefaultPrivilege(owner.id(), schema, kind, privilege, false, false));
         }
       }
     }
@@ -65,7 +82,7 @@ final class DefaultPrivileges {
 
   private static Kind kind(GrantTarget target) {
     return Arrays.stream(Kind.values())
-        .filter(kind -> kind != Kind.FUNCTIONS && kind.name().equals(target.kind()))
+        .filter(kind -> kind.name().equals(target.kind().replace("ROUTINES", "FUNCTIONS")))
         .findAny()
         .orElseThrow(() -> PrivilegeChanges.unsupported(target));
   }
@@ -87,15 +104,20 @@ final class DefaultPrivileges {
   /// Grants what is due on an object that has just been made, and has its owner.
   static void grant(CatalogEdit edit, Descriptor made) {
     int owner = edit.snapshot().owner(made.id()).id();
-    for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
-      Set<Privilege> due =
-          role.defaults().stream()
-              .filter(each -> each.isOn(made, owner, edit.snapshot()))
-              .map(DefaultPrivilege::privilege)
-              .collect(Collectors.toSet());
-      if (!due.isEmpty()) {
-        edit.put(role.with(made.id(), due));
+    List<Acl.Item> granted = new ArrayList<>();
+    List<Acl.Item> revoked = new ArrayList<>();
+    for (RoleDescriptor role : edit.snapshot().roles()) {
+      for (DefaultPrivilege each : role.defaults()) {
+        if (each.isOn(made, owner, edit.snapshot())) {
+          (each.revoked() ? revoked : granted).add(new Acl.Item(role.id(), owner, AclEntry.WHOLE, each.privilege(), each.grantable()));
+        }
       }
+    }
+    if (!granted.isEmpty() || !revoked.isEmpty()) {
+      Acl acl = Acl.of(edit.snapshot(), made.id());
+      acl.revoke(revoked::contains, false, false);
+      granted.forEach(acl::grant);
+      acl.changes().forEach(edit::put);
     }
   }
 

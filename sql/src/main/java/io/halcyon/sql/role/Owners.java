@@ -43,6 +43,7 @@ public final class Owners {
 
   /// Makes objects a role's, whoever has owned them.
   public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+    CatalogSnapshot before = edit.snapshot();
     // What an owner was granted is part of owning, and ends with it.
     for (int object : given) {
       RoleDescriptor former = edit.snapshot().owner(object);
@@ -60,6 +61,9 @@ public final class Owners {
     if (owner.id() != RoleDescriptor.FIRST.id()
         && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
       edit.put(now.owning(given));
+    }
+    for (int object : Lists.filter(given, each -> Acl.hasEntries(before, each))) {
+      Acl.of(before, object).transferred(edit.snapshot()).changes().forEach(edit::put);
     }
   }
 
@@ -138,6 +142,14 @@ public final class Owners {
       owned.addAll(role.owns());
       transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
       DefaultPrivileges.endOf(role, transaction.edit());
+      for (int object : role.entries().keySet()) {
+        if (transaction.snapshot().find(object) != null && !role.owns().contains(object)) {
+          authority.requireOwner(object);
+          Acl acl = Acl.of(transaction.snapshot(), object);
+          acl.revoke(each -> each.grantee() == role.id(), false, true);
+          acl.changes().forEach(transaction.edit()::put);
+        }
+      }
     }
     return owned.stream()
         .flatMap(id -> Stream.ofNullable(transaction.snapshot().find(id)))

@@ -2,7 +2,9 @@ package io.halcyon.sql.role;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.ColumnUse;
 import io.halcyon.sql.bind.Policies;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -82,6 +84,11 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
   @Override
   public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
     return guard.relationOfView(view, name);
+  }
+
+  @Override
+  public ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
+    return view == 0 ? guard.columnUse(reader, relation, command) : guard.columnUse(relation, view, command);
   }
 
   @Override

@@ -6,8 +6,8 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
 import io.halcyon.sql.ast.RoleStatement.GrantTarget;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -25,21 +25,17 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences, schemas, functions and
+/// Runs `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas, functions and
 /// databases.
 final class PrivilegeChanges {
-  private static final Set<Privilege> OF_TABLES =
-      EnumSet.range(Privilege.INSERT, Privilege.TRIGGER);
-  private static final Set<Privilege> OF_SEQUENCES =
-      EnumSet.of(Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE);
-  private static final Set<Privilege> OF_SCHEMAS = EnumSet.of(Privilege.USAGE, Privilege.CREATE);
-  private static final Set<Privilege> OF_DATABASES =
-      EnumSet.of(Privilege.CREATE, Privilege.TEMPORARY, Privilege.CONNECT);
+  private static final String NOT_GRANTED = "01007";
+  private static final String NOT_REVOKED = "01006";
 
   private final DdlTransaction transaction;
   private final SessionContext session;
@@ -51,53 +47,72 @@ final class PrivilegeChanges {
 
   /// @return the command tag
   String run(GrantPrivileges grant) {
-    requireNoGrantor(grant);
-    Authority authority = Authority.of(transaction.snapshot(), session);
-    for (Descriptor object : objects(grant.target())) {
-      // Who owns the schema's objects may grant them; the schema's owner may not.
-      authority.requireOwner(object.id());
-      Set<Privilege> privileges = privileges(grant, Objects.requireNonNull(Kind.of(object)));
-      for (RoleSpec grantee : grant.grantees()) {
-        RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
-        if (role.id() == transaction.snapshot().owner(object.id()).id()
-            && !SchemaDescriptor.isTemporary(object)) {
-          changeOfOwner(role, object.id(), privileges, grant);
-        } else if (role.id() == RoleDescriptor.PUBLIC.id()
-            && transaction.snapshot().find(object.id()) instanceof DatabaseDescriptor database) {
-          change(database.ofEverybody(), privileges, grant, database::grantingEverybody);
-        } else if (role.id() == RoleDescriptor.PUBLIC.id()
-            && transaction.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
-          transaction.edit().put(function.secured(function.definer(), !grant.grant()));
-        } else {
-          Set<Privilege> had = role.privileges().getOrDefault(object.id(), Set.of());
-          change(had, privileges, grant, allowed -> role.with(object.id(), allowed));
-        }
+    requireOwnGrant(grant);
+    Authority user = Authority.of(transaction.snapshot(), session);
+    List<Descriptor> objects = objects(grant.target());
+    List<Integer> grantees = Lists.map(grant.grantees(), each -> grantee(grant, each, transaction.snapshot(), session).id());
+    for (Descriptor object : objects) {
+      Acl acl = Acl.of(transaction.snapshot(), object.id());
+      Change change = new Change(grant, grantees, user, object, acl);
+      byColumn(grant, object).forEach((column, privileges) -> apply(change, column, privileges));
+      // Every role of a session has all privileges on its temporary objects.
+      if (!SchemaDescriptor.isTemporary(object)) {
+        acl.changes().forEach(transaction.edit()::put);
       }
     }
     return grant.grant() ? "GRANT" : "REVOKE";
   }
 
-  /// An owner has all that has not been revoked, so it is that which is kept.
-  private void changeOfOwner(
-      RoleDescriptor owner, int object, Set<Privilege> named, GrantPrivileges grant) {
-    EnumSet<Privilege> forgone = EnumSet.noneOf(Privilege.class);
-    forgone.addAll(owner.forgoneOn(object));
-    if (grant.grant() ? forgone.removeAll(named) : forgone.addAll(named)) {
-      transaction.edit().put(owner.with(object, Set.of()).forgoing(object, forgone));
+  /// A statement at one of its objects.
+  private record Change(GrantPrivileges grant, List<Integer> grantees, Authority user, Descriptor object, Acl acl) {}
+
+  private void apply(Change change, int column, Set<Privilege> named) {
+    GrantPrivileges grant = change.grant();
+    int object = change.object().id();
+    int grantor = change.user().grantor(named, object, column);
+    List<Privilege> allowed = change.user().options(grantor, named, object, column);
+    if (allowed.size() < named.size()) {
+      lacksOptions(change, column, allowed.isEmpty());
+    }
+    if (!grant.grant()) {
+      // What is revoked on a table is revoked on its columns too.
+      change.acl().revoke(each -> each.grantor() == grantor && change.grantees().contains(each.grantee()) && named.contains(each.privilege()) && (column == AclEntry.WHOLE || each.column() == column), grant.grantOption(), grant.cascade());
+      return;
+    }
+    for (int grantee : change.grantees()) {
+      for (Privilege privilege : allowed) {
+        Acl.Item item = new Acl.Item(grantee, grantor, column, privilege, grant.grantOption());
+        if (item.grantable() && !change.acl().isIndependentOfGrantee(item)) {
+          throw new SqlError(INVALID_GRANT_OPERATION, "grant options cannot be granted back to your own grantor");
+        }
+        change.acl().grant(item);
+      }
     }
   }
 
-  /// @param holder returns what the privileges are kept with, given others
-  private void change(
-      Set<Privilege> had,
-      Set<Privilege> named,
-      GrantPrivileges grant,
-      Function<Set<Privilege>, Descriptor> holder) {
-    EnumSet<Privilege> allowed = EnumSet.noneOf(Privilege.class);
-    allowed.addAll(had);
-    if (grant.grant() ? allowed.addAll(named) : allowed.removeAll(named)) {
-      transaction.edit().put(holder.apply(allowed));
+  /// Fails if the user has no privilege at all on the object, and warns otherwise.
+  private void lacksOptions(Change change, int column, boolean all) {
+    Descriptor object = change.object();
+    Set<Privilege> possible = Objects.requireNonNull(Kind.of(object)).privileges();
+    String what = "\"%s\"".formatted(object.name());
+    if (column != AclEntry.WHOLE) {
+      possible = Acl.OF_COLUMNS;
+      what = "column \"%s\" of relation %s".formatted(((Relation) object).numberedColumns().get(column), what);
     }
+    if (!Lists.any(possible, each -> change.user().mayOnColumn(each, object.id(), column))) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + (column == AclEntry.WHOLE ? change.user().described(object.id()) : what));
+    }
+    boolean grants = change.grant().grant();
+    if (all || !change.grant().privileges().isEmpty()) {
+      session.services().notice(new SqlError(grants ? NOT_GRANTED : NOT_REVOKED, "%s privileges %s for %s".formatted(all ? "no" : "not all", grants ? "were granted" : "could be revoked", what)));
+    }
+  }
+
+  static RoleDescriptor grantee(GrantPrivileges grant, RoleSpec spec, CatalogSnapshot catalog, SessionContext session) {
+    if (grant.grant() && grant.grantOption() && spec.kind() == RoleSpec.Kind.PUBLIC) {
+      throw new SqlError(INVALID_GRANT_OPERATION, "grant options can only be granted to roles");
+    }
+    return RoleChanges.role(catalog, session, spec);
   }
 
   private List<Descriptor> objects(GrantTarget target) {
@@ -172,41 +187,51 @@ final class PrivilegeChanges {
         transaction.snapshot().routines().all(), each -> each.schema() == id && wanted.test(each));
   }
 
-  static void requireNoGrantor(GrantPrivileges grant) {
-    if (grant.grantOption() || grant.grantedBy() != null) {
-      throw SqlError.unsupported("GRANT OPTION and GRANTED BY", grant.at());
+  private void requireOwnGrant(GrantPrivileges grant) {
+    RoleSpec by = grant.grantedBy();
+    if (by != null && !RoleChanges.role(transaction.snapshot(), session, by).name().equals(session.user())) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "grantor must be current user");
     }
   }
 
-  /// Returns the privileges that a statement names.
-  static Set<Privilege> privileges(GrantPrivileges grant, Kind kind) {
-    Set<Privilege> possible =
-        switch (kind) {
-          case SEQUENCES -> OF_SEQUENCES;
-          case SCHEMAS -> OF_SCHEMAS;
-          case DATABASES -> OF_DATABASES;
-          case FUNCTIONS -> Set.of(Privilege.EXECUTE);
-          case TABLES -> OF_TABLES;
-        };
-    if (grant.privileges().isEmpty()) {
-      return possible;
+  /// Returns the privileges that a statement names, by `attnum` or {@link AclEntry#WHOLE}.
+  private static Map<Integer, Set<Privilege>> byColumn(GrantPrivileges grant, Descriptor object) {
+    Kind kind = Objects.requireNonNull(Kind.of(object));
+    Map<Integer, Set<Privilege>> named = new TreeMap<>();
+    Set<Privilege> whole = privileges(grant, kind);
+    if (!whole.isEmpty()) {
+      named.put(AclEntry.WHOLE, whole);
     }
-    EnumSet<Privilege> named = EnumSet.noneOf(Privilege.class);
     for (var each : grant.privileges()) {
-      if (!each.columns().isEmpty()) {
-        throw SqlError.unsupported("privileges on columns", each.at());
+      for (String column : each.columns()) {
+        if (kind != Kind.TABLES) {
+          throw new SqlError(INVALID_GRANT_OPERATION, "column privileges are only valid for relations");
+        }
+        named.computeIfAbsent(((Relation) object).columnNumber(column), _ -> EnumSet.noneOf(Privilege.class))
+            .addAll(each.name().equals("all") ? Acl.OF_COLUMNS : Set.of(privilege(each.name(), Acl.OF_COLUMNS, "column")));
       }
-      String name = each.name().toUpperCase(Locale.ROOT);
-      named.add(
-          possible.stream()
-              .filter(privilege -> privilege.isCalled(name))
-              .findFirst()
-              .orElseThrow(() ->
-                  new SqlError(
-                      INVALID_GRANT_OPERATION,
-                      "invalid privilege type %s for %s".formatted(name, word(kind)))));
     }
     return named;
+  }
+
+  /// Returns the privileges that a statement names without columns.
+  static Set<Privilege> privileges(GrantPrivileges grant, Kind kind) {
+    if (grant.privileges().isEmpty()) {
+      return kind.privileges();
+    }
+    Set<Privilege> named = EnumSet.noneOf(Privilege.class);
+    for (var each : grant.privileges()) {
+      if (each.columns().isEmpty()) {
+        named.add(privilege(each.name(), kind.privileges(), word(kind)));
+      }
+    }
+    return named;
+  }
+
+  private static Privilege privilege(String written, Set<Privilege> possible, String kind) {
+    String name = written.toUpperCase(Locale.ROOT);
+    return possible.stream().filter(each -> each.isCalled(name)).findFirst()
+        .orElseThrow(() -> new SqlError(INVALID_GRANT_OPERATION, "invalid privilege type %s for %s".formatted(name, kind)));
   }
 
   static final String INVALID_GRANT_OPERATION = "0LP01";

@@ -1,13 +1,18 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionServices.Asked;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,27 +35,51 @@ public record PrivilegeQuestion(
           ? authority.isMemberOf(role(object))
           : authority.includes(role(object));
     }
-    int id = id(kind, object);
+    return has(authority, id(kind, object), AclEntry.WHOLE, privileges);
+  }
+
+  /// See {@link io.halcyon.sql.session.SessionServices#mayOnColumn}.
+  public @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
+    Authority authority = role == null ? own : Authority.of(catalog, role(role).name());
+    int id = id(Asked.TABLE, table);
+    boolean whole = has(authority, id, AclEntry.WHOLE, privileges);
+    if (!(catalog.find(id) instanceof Relation found) || found instanceof SequenceDescriptor) {
+      return whole;
+    }
+    Set<Integer> numbers = found.numberedColumns().keySet();
+    if (column == null) {
+      return whole || Lists.any(numbers, each -> has(authority, id, each, privileges));
+    }
+    int number = column instanceof Integer given ? given : found.columnNumber(column.toString());
+    if (number >= 0 && !numbers.contains(number)) {
+      return null;
+    }
+    return has(authority, id, number, privileges);
+  }
+
+  private static boolean has(Authority authority, int id, int column, String privileges) {
     for (String each : privileges.toUpperCase(Locale.ROOT).split(",")) {
       String name = each.strip();
       boolean grantable = name.endsWith(GRANTABLE);
       String plain = grantable ? name.substring(0, name.length() - GRANTABLE.length()) : name;
-      boolean has = of(authority, id, plain);
-      if (grantable ? authority.owns(id) : has) {
+      if (of(authority, id, column, plain, grantable)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean of(Authority authority, int object, String privilege) {
+  private static boolean of(Authority authority, int object, int column, String privilege, boolean grantable) {
     for (Privilege each : Privilege.values()) {
       if (each.isCalled(privilege)) {
-        boolean ofSystem =
+        if (grantable) {
+return authority.mayGrant(each, object, column);
+}
+boolean ofSystem =
             object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC.id();
         boolean looks =
             each == Privilege.SELECT || each == Privilege.USAGE || each == Privilege.EXECUTE;
-        return (ofSystem && looks && object != PG_AUTHID) || authority.may(each, object);
+        return (ofSystem && looks && object != PG_AUTHID) || authority.mayOnColumn(each, object, column);
       }
     }
     throw new SqlError("22023", "unrecognized privilege type: \"%s\"".formatted(privilege));

@@ -7,11 +7,14 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.ColumnUse;
 import io.halcyon.sql.bind.Policies;
 import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
@@ -48,6 +51,8 @@ public final class ReadingGuard implements Catalog {
   private final List<RelationDescriptor> read = new ArrayList<>();
   private final List<RelationDescriptor> locked = new ArrayList<>();
   private final List<Indirect> indirect = new ArrayList<>();
+private final List<UsedColumns> ownColumns = new ArrayList<>();
+private final List<UsedColumns> indirectColumns = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Set<Integer> written = new TreeSet<>();
@@ -89,15 +94,54 @@ public final class ReadingGuard implements Catalog {
     return List.copyOf(uses);
   }
 
+  /// Requires a privilege on any column; those that are used are checked last.
   private void require(Privilege privilege, RelationDescriptor relation) {
-    TableUse use = new TableUse(privilege, relation.schema() + "." + relation.name());
+    audited(privilege, relation, () -> authority.requireOn(privilege, (int) relation.id(), List.of()));
+    uses.add(new TableUse(privilege, relation.schema() + "." + relation.name()));
+  }
+
+  private void audited(Privilege privilege, RelationDescriptor relation, Runnable check) {
     try {
-      authority.requireOn(privilege, (int) relation.id());
+      check.run();
     } catch (SqlError e) {
-      log.used(privilege.name(), use.relation(), false);
+      log.used(privilege.name(), relation.schema() + "." + relation.name(), false);
       throw e;
     }
-    uses.add(use);
+  }
+
+  @Override
+  public ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
+    if (view != 0) {
+      return columnUse(readerOf(view), relation, command);
+    }
+    ownColumns.add(new UsedColumns(authority, Privilege.valueOf(command.name()), relation));
+    return ownColumns.getLast();
+  }
+
+  /// The same for a relation that a view or a policy names.
+  ColumnUse columnUse(Authority reader, RelationDescriptor relation, Command command) {
+    indirectColumns.add(new UsedColumns(reader, Privilege.valueOf(command.name()), relation));
+    return indirectColumns.getLast();
+  }
+
+  private void requireColumns() {
+    CatalogSnapshot snapshot = catalog.snapshot();
+    ownColumns.forEach(used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
+    for (UsedColumns used : indirectColumns) {
+      // The query of a view is bound even for DML that reads nothing through it.
+      if (!used.user.may(used.privilege, (int) used.relation.id()) && Lists.any(indirect, each -> each.privilege() == used.privilege && each.relation() == used.relation.id())) {
+        used.requireOf(used.user, snapshot);
+      }
+    }
+  }
+
+  /// `ON CONFLICT ON CONSTRAINT` reads the constraint's columns without naming them.
+  private void readsConstraint(Target target, String name) {
+    if (catalog.snapshot().find((int) target.relation().id()) instanceof TableDescriptor table && table.index(name) instanceof IndexDescriptor index) {
+      long view = target.views().isEmpty() ? 0 : target.views().getLast().relation().id();
+      ColumnUse use = columnUse(target.relation(), view, Command.SELECT);
+      index.parts().forEach(part -> use.add(part.column() == 0 ? ColumnUse.WHOLE_ROW : table.ordinal(part.column())));
+    }
   }
 
   @Override
@@ -238,8 +282,11 @@ public final class ReadingGuard implements Catalog {
   }
 
   /// Checks that rows may be copied into a table, and tells so.
-  public void copiesInto(RelationDescriptor table) {
+  ///
+  /// @param columns their `attnum`s
+  public void copiesInto(RelationDescriptor table, List<Integer> columns) {
     require(Privilege.INSERT, table);
+    audited(Privilege.INSERT, table, () -> authority.requireColumns(Privilege.INSERT, (int) table.id(), columns));
     if (policies(table, 0) != null) {
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED, "COPY FROM not supported with row-level security")
@@ -255,14 +302,16 @@ public final class ReadingGuard implements Catalog {
     }
     changes.forEach(each -> require(each.change()));
     locked.forEach(relation -> require(Privilege.UPDATE, relation));
-    indirect.forEach(each -> each.reader().require(each.privilege(), each.relation()));
+    indirect.forEach(each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
+requireColumns();
   }
 
   /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
   public void requireForRefresh(int view) {
     require(List.of());
     Authority owner = Authority.ofOwner(catalog.snapshot(), view);
-    relations().forEach(relation -> owner.require(Privilege.SELECT, relation));
+    relations().forEach(relation -> owner.requireColumns(Privilege.SELECT, relation, List.of()));
+ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
     // Policies ask who the current user is.
     if (policed && !Objects.equals(owner.role(), authority.role())) {
       throw SqlError.unsupported(
@@ -295,6 +344,9 @@ public final class ReadingGuard implements Catalog {
       case BoundChange.Insert insert -> {
         require(Privilege.INSERT, table);
         BoundChange.Conflict conflict = insert.conflict();
+if (conflict != null && conflict.constraint() != null) {
+readsConstraint(table, conflict.constraint());
+}
         if (conflict != null && conflict.update() != null) {
           require(Privilege.UPDATE, table);
         }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
@@ -142,7 +143,7 @@ public final class RoleChanges {
             Map.of(),
             Set.of(),
             Map.of(),
-            Map.of(),
+            Map.of(), Map.of(),
             null);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
@@ -333,7 +334,7 @@ public final class RoleChanges {
     }
     boolean holds =
         role.owns().stream().anyMatch(object -> catalog().whole().find(object) != null)
-            || role.privileges().keySet().stream()
+            || Lists.any(role.entries().keySet(), object -> catalog().whole().find(object) != null) || role.privileges().keySet().stream()
                 .anyMatch(object -> catalog().whole().find(object) != null);
     List<String> policies = new ArrayList<>();
     for (TableDescriptor table : catalog().whole().secured()) {

@@ -9,6 +9,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which tables' rows a change of the schema goes by, so that nobody should write to them
@@ -100,10 +102,14 @@ public final class ReadTables {
           };
       for (Constraint constraint : constraints) {
         if (constraint.body() instanceof Constraint.ForeignKey key) {
-          table(key.table(), id -> user.requireOn(Privilege.REFERENCES, id));
+          table(key.table(), id -> user.requireOn(Privilege.REFERENCES, id, referenced(key, view.snapshot().table(id))));
         }
       }
     }
+  }
+
+  private static List<Integer> referenced(Constraint.ForeignKey key, TableDescriptor parent) {
+    return key.referenced().isEmpty() ? parent.primary().columns() : key.referenced().stream().flatMap(name -> Stream.ofNullable(parent.column(name))).map(ColumnDescriptor::id).toList();
   }
 
   private void domain(TableStatement.AlterTable alter) {

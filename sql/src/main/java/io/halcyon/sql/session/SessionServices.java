@@ -72,6 +72,13 @@ public interface SessionServices {
     throw SqlError.unsupported("a question about privileges outside of a session");
   }
 
+  /// As {@link #may}, of a column; null if the table has none of that number.
+  ///
+  /// @param column name or `attnum`; null for any
+  default @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
+    throw SqlError.unsupported("a question about privileges outside of a session");
+  }
+
   /// Takes the next values of a sequence, one at least.
   default long[] nextValues(long sequence, int count) {
     throw SqlError.unsupported("a sequence outside of a session");

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -10,6 +11,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.NumericModifier;
@@ -65,15 +67,19 @@ final class InformationColumns {
         column(relation.schema(), relation.name(), column.name(), number++, column.type(), -1);
       }
     }
-    for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
+    Authority user = Authority.of(catalog, session);
+for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
-        SystemTexts.visible(table).forEach(column -> column(table, column));
+        Lists.filter(SystemTexts.visible(table), each -> Shown.isColumnFor(user, table.id(), each.id())).forEach(column -> column(table, column));
       }
       if (descriptor instanceof ViewDescriptor view) {
         String schema = catalog.schemaName(view.schema());
         Updatable updatable = Updatable.of(view.id(), catalog, session);
         for (int i = 0; i < view.columns().size(); i++) {
-          SqlType type = catalog.type(view.types().get(i));
+          if (!Shown.isColumnFor(user, view.id(), i + 1)) {
+continue;
+}
+SqlType type = catalog.type(view.types().get(i));
           column(schema, view.name(), view.columns().get(i), i + 1, type, view.modifiers().get(i));
           var _ = rows.set("is_updatable", updatable.takes(i) ? "YES" : "NO");
         }

@@ -1,17 +1,18 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.role.Acl;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 
 /// `pg_default_acl`, by which psql shows default privileges and `pg_dump` keeps them. Stateless.
 final class PgDefaultAcl {
@@ -71,22 +72,17 @@ final class PgDefaultAcl {
 
   /// What holds anywhere takes the place of the owner's own; what holds in a schema adds to that.
   private static List<String> items(Scope scope, CatalogSnapshot catalog, SessionContext session) {
-    String owner = String.valueOf(Rights.roleName(scope.owner(), catalog, session));
-    boolean anywhere = scope.isAnywhere(catalog);
-    List<String> items =
-        anywhere
-            ? AclText.ofNew(letter(scope.kind()).toLowerCase(Locale.ROOT), owner)
-            : new ArrayList<>();
+    List<Acl.Item> items = new ArrayList<>();
     for (RoleDescriptor role : catalog.roles()) {
-      var allowed =
-          role.defaults().stream()
-              .filter(each -> Scope.of(each).equals(scope))
-              .map(DefaultPrivilege::privilege)
-              .toList();
-      if (!allowed.isEmpty() && !(anywhere && role.id() == scope.owner())) {
-        items.add(Rights.item(role, allowed, owner, catalog, session));
+      for (Privilege privilege : scope.kind().privileges()) {
+        var plain = new DefaultPrivilege(scope.owner(), scope.schema(), scope.kind(), privilege, false, false);
+        boolean grantable = role.defaults().contains(plain.with(true, false));
+        boolean builtIn = plain.isBuiltInFor(role.id(), catalog) && !role.defaults().contains(plain.with(false, true));
+        if (grantable || builtIn || role.defaults().contains(plain)) {
+          items.add(new Acl.Item(role.id(), scope.owner(), AclEntry.WHOLE, privilege, grantable));
+        }
       }
     }
-    return items;
+    return Rights.items(items, catalog, session);
   }
 }

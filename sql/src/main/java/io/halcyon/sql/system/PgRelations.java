@@ -144,7 +144,7 @@ final class PgRelations {
     for (Descriptor descriptor : catalog.all()) {
       switch (descriptor) {
         case TableDescriptor table -> {
-          columns(rows, table);
+          columns(rows, table, catalog, session);
           SystemTexts.indexesOf(table).forEach(index -> parts(rows, table, index, catalog));
         }
         case ViewDescriptor view -> {
@@ -152,6 +152,7 @@ final class PgRelations {
             SqlType type = catalog.type(view.types().get(i));
             String name = view.columns().get(i);
             attribute(rows, view.id(), name, type, i + 1, view.modifiers().get(i));
+var _ = rows.set("attacl", Rights.grantedOnColumn(view.id(), i + 1, catalog, session));
           }
         }
         case SequenceDescriptor sequence -> columns(rows, catalog.described(sequence));
@@ -181,11 +182,12 @@ final class PgRelations {
   }
 
   /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.
-  private static void columns(SystemRows rows, TableDescriptor table) {
+  private static void columns(SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
     BitSet shown = new BitSet();
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
       column(rows, table, column);
-      shown.set(column.id());
+      var _ = rows.set("attacl", Rights.grantedOnColumn(table.id(), column.id(), catalog, session));
+shown.set(column.id());
     }
     for (int number = shown.nextClearBit(1);
         number < shown.length();

@@ -44,7 +44,7 @@ final class PgStatistics {
     }
   }
 
-  /// They have values of rows, so only of tables that the user may read.
+  /// They have values of rows, so only of columns that the user may read.
   private static void columns(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     Authority user = Authority.of(catalog, session);
     for (Descriptor descriptor : catalog.all()) {
@@ -53,10 +53,10 @@ final class PgStatistics {
           && descriptor instanceof TableDescriptor table
           && !user.isUnderPoliciesOf(table)
           && user.may(Privilege.USAGE, table.schema())
-          && user.may(Privilege.SELECT, table.id())) {
+          && user.mayOnAnyColumn(Privilege.SELECT, table.id())) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {
           ColumnStatistics found = known.columns().get(column.id());
-          if (found != null && found.type().equals(column.sqlType())) {
+          if (found != null && found.type().equals(column.sqlType()) && user.mayOnColumn(Privilege.SELECT, table.id(), column.id())) {
             var _ =
                 rows.next()
                     .set("schemaname", catalog.schemaName(table.schema()))

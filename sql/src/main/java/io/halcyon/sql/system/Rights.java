@@ -1,21 +1,24 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.role.Acl;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.EnumSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +60,7 @@ public final class Rights {
   static @Nullable SqlArray granted(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
     List<String> usual = AclText.ofNew(kind, ownerName(object, catalog, session));
-    List<String> items = ofRoles(object, kind, catalog, session);
+    List<String> items = ofColumn(object, AclEntry.WHOLE, catalog, session);
     // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
     boolean isPublic =
         kind.equals("n") && catalog.schemaName(object).equals(SchemaDescriptor.PUBLIC_NAME);
@@ -67,61 +70,35 @@ public final class Rights {
   /// Returns the privileges on a database; null if they are those of a new one.
   static @Nullable SqlArray granted(
       DatabaseDescriptor database, CatalogSnapshot catalog, SessionContext session) {
-    String grantor = ownerName(database.id(), catalog, session);
-    List<String> usual = AclText.ofNew("d", grantor);
-    List<String> items = new ArrayList<>();
-    if (!database.ofEverybody().isEmpty()) {
-      items.add(item(catalog.everybody(), database.ofEverybody(), grantor, catalog, session));
-    }
-    items.addAll(ofRoles(database.id(), "d", catalog, session));
-    return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
-  }
+    return granted(database.id(), "d", catalog, session);
+}
 
   /// Returns the privileges on a function; null if they are those of a new one.
   static @Nullable SqlArray granted(
       FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
-    List<String> usual = AclText.ofNew("f", ownerName(function.id(), catalog, session));
-    List<String> items = ofRoles(function.id(), "f", catalog, session);
-    if (!function.restricted()) {
-      items.addFirst(usual.getFirst());
-    }
-    return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
+    return granted(function.id(), "f", catalog, session);
   }
 
-  /// Returns what an object's owner has kept, and then what other roles have been granted.
-  private static List<String> ofRoles(
-      int object, String kind, CatalogSnapshot catalog, SessionContext session) {
-    RoleDescriptor owner = catalog.owner(object);
+  /// Returns the privileges on a column; null if there are none.
+  static @Nullable SqlArray grantedOnColumn(int relation, int column, CatalogSnapshot catalog, SessionContext session) {
+    List<String> items = Acl.hasEntries(catalog, relation) ? ofColumn(relation, column, catalog, session) : List.of();
+    return items.isEmpty() ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  private static List<String> ofColumn(int object, int column, CatalogSnapshot catalog, SessionContext session) {
+    return items(Lists.filter(Acl.of(catalog, object).items(), each -> each.column() == column), catalog, session);
+  }
+
+  /// Returns an `aclitem` for each pair of grantee and grantor.
+  static List<String> items(List<Acl.Item> all, CatalogSnapshot catalog, SessionContext session) {
+    Map<List<Integer>, List<Acl.Item>> pairs = new LinkedHashMap<>();
+    all.forEach(each -> pairs.computeIfAbsent(List.of(each.grantee(), each.grantor()), _ -> new ArrayList<>()).add(each));
     List<String> items = new ArrayList<>();
-    Set<Privilege> kept = EnumSet.allOf(Privilege.class);
-    kept.removeIf(each -> AclText.allOf(kind).indexOf(each.letter) < 0);
-    kept.removeAll(owner.forgoneOn(object));
-    if (!kept.isEmpty()) {
-      items.add(item(owner, kept, name(owner, catalog, session), catalog, session));
-    }
-    for (RoleDescriptor role : catalog.roles()) {
-      Set<Privilege> allowed = role.privileges().getOrDefault(object, Set.of());
-      if (!allowed.isEmpty() && role.id() != owner.id()) {
-        items.add(item(role, allowed, name(owner, catalog, session), catalog, session));
-      }
-    }
+    pairs.forEach((pair, held) -> items.add(AclText.item(
+        Objects.requireNonNullElse(roleName(pair.getFirst(), catalog, session), ""),
+        held.stream().sorted(Comparator.comparing(Acl.Item::privilege)).map(each -> each.privilege().letter + (each.grantable() ? "*" : "")).collect(Collectors.joining()),
+        String.valueOf(roleName(pair.getLast(), catalog, session)))));
     return items;
-  }
-
-  /// Returns an `aclitem`.
-  static String item(
-      RoleDescriptor grantee,
-      Collection<Privilege> allowed,
-      String grantor,
-      CatalogSnapshot catalog,
-      SessionContext session) {
-    String letters =
-        allowed.stream()
-            .sorted()
-            .map(each -> String.valueOf(each.letter))
-            .collect(Collectors.joining());
-    return AclText.item(
-        isEverybody(grantee) ? "" : name(grantee, catalog, session), letters, grantor);
   }
 
   static boolean isEverybody(RoleDescriptor role) {

@@ -1,8 +1,10 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.role.Acl;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
@@ -20,7 +22,12 @@ enum Shown {
   boolean isFor(Authority user, int object) {
     return user.owns(object)
         || Stream.of(Privilege.values())
-            .anyMatch(each -> comesWith(each) && user.may(each, object));
+            .anyMatch(each -> comesWith(each) && user.mayOnAnyColumn(each, object));
+  }
+
+  /// @param column its `attnum`
+  static boolean isColumnFor(Authority user, int relation, int column) {
+    return user.owns(relation) || Lists.any(Acl.OF_COLUMNS, each -> user.mayOnColumn(each, relation, column));
   }
 
   /// Returns the objects of which it is shown to a session's user.

@@ -86,6 +86,8 @@ public final class AnswerCorpus {
           "meanings",
           "inputs",
           "privileges",
+          "column-privileges",
+          "grant-options",
           "bodies",
           "definitions",
           "inverted",

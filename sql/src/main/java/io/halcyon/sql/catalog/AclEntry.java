@@ -1,0 +1,28 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+
+/// One privilege of a role on an object or a column.
+///
+/// @param grantor id of a role, or {@link #OWNER}
+/// @param column its `attnum`, or {@link #WHOLE}
+/// @param grantable whether the role has the grant option
+public record AclEntry(int grantor, int column, Privilege privilege, boolean grantable) {
+  /// Whoever owns the object at the time.
+  public static final int OWNER = 0;
+
+  /// The object itself.
+  public static final int WHOLE = 0;
+
+  /// Returns a privilege on a whole object from its owner, without the grant option.
+  public static AclEntry plain(Privilege privilege) {
+    return new AclEntry(OWNER, WHOLE, privilege, false);
+  }
+
+  
+
+  /// Returns whether it gives a privilege on a column, or on the {@link #WHOLE} object.
+  public boolean covers(Privilege wanted, int wantedColumn) {
+    return privilege == wanted && (column == WHOLE || column == wantedColumn);
+  }
+}
