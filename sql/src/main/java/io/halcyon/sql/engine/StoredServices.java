@@ -422,7 +422,7 @@ final class StoredServices extends CatalogServices implements JobListing {
       ReplicationRole.require(superuser());
     }
     if (value != null && SetRole.names(name, value)) {
-      SetRole.require(view().snapshot(), SessionContext.FOR_TEXTS.with(this), value);
+      SetRole.requireSetting(view().snapshot(), SessionContext.FOR_TEXTS.with(this), name, value);
     }
     return above.set(name, value, local);
   }

@@ -3,12 +3,17 @@ package io.halcyon.sql.session;
 /// On whose behalf a statement runs (docs/internals/catalog-and-ddl.md#privileges).
 ///
 /// @param user whose rights it has: `current_user`
-/// @param sessionUser who has connected
-public record Acting(String user, String sessionUser, Reason reason) {
+/// @param sessionUser the login, unless `SET SESSION AUTHORIZATION` has named another role
+/// @param login who has connected
+public record Acting(String user, String sessionUser, Reason reason, String login) {
+  public Acting(String user, String login, Reason reason) {
+    this(user, login, reason, login);
+  }
+
   /// Why it has that user's rights.
   public enum Reason {
     LOGIN,
-    /// `SET ROLE`: for as long as the session's user is a member.
+    /// `SET ROLE` or `SET SESSION AUTHORIZATION`: for as long as the login is allowed to.
     ROLE,
     /// It is in the body of a `SECURITY DEFINER` function.
     DEFINER
@@ -22,6 +27,6 @@ public record Acting(String user, String sessionUser, Reason reason) {
 
   /// Returns how a log names it.
   public String described() {
-    return user.equals(sessionUser) ? user : sessionUser + " as " + user;
+    return user.equals(login) ? user : login + " as " + user;
   }
 }

@@ -22,7 +22,7 @@ final class Notices {
   private record Notice(String severity, SqlError what) {}
 
   void add(SqlError notice) {
-    add("NOTICE", notice);
+    add(notice.sqlState().startsWith("01") ? "WARNING" : "NOTICE", notice);
   }
 
   void add(String severity, SqlError notice) {

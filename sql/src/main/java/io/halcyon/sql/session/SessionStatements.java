@@ -160,8 +160,8 @@ final class SessionStatements {
     }
     if (value != null && SetRole.names(name, value)) {
       session.consult(context -> {
-        SetRole.require(
-            Objects.requireNonNull(context.services().seen()).snapshot(), context, value);
+        SetRole.requireSetting(
+            Objects.requireNonNull(context.services().seen()).snapshot(), context, name, value);
         return true;
       });
     }
@@ -256,7 +256,8 @@ final class SessionStatements {
         session.engine().names().unlockAll();
         session.engine().names().forgetSequenceValues();
         session.settings().resetAll();
-        session.settings().reset(SetRole.SETTING);
+        session.settings().reset(SetRole.AUTHORIZATION);
+session.settings().reset(SetRole.SETTING);
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();
       }

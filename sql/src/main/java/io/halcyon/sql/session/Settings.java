@@ -68,6 +68,9 @@ public final class Settings {
     initial.put("session_authorization", user);
     values.putAll(initial);
     asked.forEach((name, value) -> {
+      if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
+        throw SqlError.unsupported("session_authorization as a connection parameter");
+      }
       set(name, value);
       initial.put(name, get(name));
     });
@@ -124,15 +127,16 @@ public final class Settings {
       return pinned;
     }
     String role = get(SetRole.SETTING);
-    return role.equals(SetRole.NONE) || role.equals(user)
-        ? new Acting(user, user, Acting.Reason.LOGIN)
-        : new Acting(role, user, Acting.Reason.ROLE);
+    String sessionUser = get(SetRole.AUTHORIZATION);
+    String current = role.equals(SetRole.NONE) ? sessionUser : role;
+    boolean itself = current.equals(user) && sessionUser.equals(user);
+    return new Acting(current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
   }
 
   /// Has a function do its work on somebody's behalf, whatever the role is.
   <R extends @Nullable Object> R as(Acting acting, Supplier<R> work) {
     Acting outer = pinned;
-    pinned = acting;
+    pinned = new Acting(acting.user(), get(SetRole.AUTHORIZATION), acting.reason(), user);
     parsed = null;
     try {
       return work.get();
@@ -160,10 +164,10 @@ public final class Settings {
       }
       return;
     }
-    if (pinned != null && name.equalsIgnoreCase(SetRole.SETTING)) {
+    if (pinned != null && SetRole.isIdentity(name)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
-          "cannot set parameter \"role\" within security-definer function");
+          "cannot set parameter \"%s\" within security-definer function".formatted(canonical(name)));
     }
     SettingBounds.require(values, name, value);
     memory.grow(SettingMemory.places(2) + SettingMemory.of(name) + SettingMemory.of(value));
@@ -208,10 +212,7 @@ public final class Settings {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
-    if (name.equalsIgnoreCase("session_authorization") && !text.equals(user)) {
-      throw SqlError.unsupported("SET SESSION AUTHORIZATION to another role")
-          .withHint("Use SET ROLE.");
-    }
+    
     put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
   }
 
@@ -277,10 +278,10 @@ public final class Settings {
 
   /// As in PostgreSQL the role stays.
   void resetAll() {
-    beforeLocal.keySet().removeIf(name -> !name.equalsIgnoreCase(SetRole.SETTING));
+    beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
     changing()
         .replaceAll(
-            (name, now) -> name.equals(SetRole.SETTING) ? now : initial.getOrDefault(name, ""));
+            (name, now) -> SetRole.isIdentity(name) ? now : initial.getOrDefault(name, ""));
   }
 
   /// A transaction begins.

@@ -46,7 +46,7 @@ public final class Rights {
 
   /// Where nobody proves who he is, a name without a role stands for the owner of everything.
   static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
-    String user = Acting.of(session).sessionUser();
+    String user = Acting.of(session).login();
     return role.id() == PgServer.OWNER && catalog.role(user) == null ? user : role.name();
   }
 
