@@ -199,8 +199,20 @@ public sealed interface BoundQuery {
   final class Working implements BoundQuery {
     private final List<OutputColumn> columns;
 
+    private final int declared;
+
     public Working(List<OutputColumn> columns) {
+      this(columns, columns.size());
+    }
+
+    Working(List<OutputColumn> columns, int declared) {
       this.columns = List.copyOf(columns);
+      this.declared = declared;
+    }
+
+    /// Returns how many columns precede those of `SEARCH` and `CYCLE`.
+    int declared() {
+      return declared;
     }
 
     @Override

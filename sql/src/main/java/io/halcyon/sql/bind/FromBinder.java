@@ -176,7 +176,10 @@ final class FromBinder {
           context.expansion.read(table.definition());
         }
         scope.add(known, null, named(common.columns(), relation.alias(), known));
-        return common;
+        if (common instanceof BoundQuery.Working working) {
+scope.limitStar(working.declared());
+}
+return common;
       }
     }
     @Nullable RelationDescriptor found =

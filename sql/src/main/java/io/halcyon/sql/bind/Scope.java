@@ -75,6 +75,7 @@ public final class Scope {
   /// What is said of an item after it has been added; its copies in other scopes share it.
   private static final class Traits {
     private ColumnUse reads = ColumnUse.UNCHECKED;
+private int starWidth = Integer.MAX_VALUE;
   }
 
   /// What the name of a `FROM` item means as a value.
@@ -91,13 +92,14 @@ public final class Scope {
   ///
   /// @param source the item it is of; empty for a merged column
   /// @param onRead reports that the column is used
-  public record Named(String name, BoundExpression expression, String source, Runnable onRead) {
+  /// @param inStar false if it can only be named
+public record Named(String name, BoundExpression expression, String source, Runnable onRead, boolean inStar) {
     public Named(String name, BoundExpression expression, String source) {
-      this(name, expression, source, () -> {});
+      this(name, expression, source, () -> {}, true);
     }
 
     private Named as(BoundExpression other) {
-      return new Named(name, other, source, onRead);
+      return new Named(name, other, source, onRead, inStar);
     }
   }
 
@@ -194,7 +196,16 @@ public final class Scope {
     sources.getLast().traits().reads = reads;
   }
 
-  /// Has them reported as uses of the columns that it renames.
+  /// Leaves all but the first columns of the item added last out of `*`.
+  void limitStar(int count) {
+    Source last = sources.getLast();
+    last.traits().starWidth = count;
+    for (int i = count; i < last.columns().size(); i++) {
+      shown.set(shown.size() - last.columns().size() + i, column(last, i, NOWHERE));
+    }
+  }
+
+  /// Has the uses of the item added last reported as uses of the columns that it renames.
   private void forwardReads(List<Named> columns) {
     List<Named> all = List.copyOf(columns);
     reportReads(place -> (place < 0 ? all : List.of(all.get(place))).forEach(each -> each.onRead().run()));
@@ -253,7 +264,7 @@ public final class Scope {
   }
 
   private static Named column(Source source, int place, Position at) {
-    return new Named(source.columns().get(place).name(), reference(source, place, 0, at), source.name(), () -> source.traits().reads.add(place));
+    return new Named(source.columns().get(place).name(), reference(source, place, 0, at), source.name(), () -> source.traits().reads.add(place), place < source.traits().starWidth);
   }
 
   /// Tables without aliases may have one name if their schemas tell them apart.
@@ -577,7 +588,7 @@ return BoundTrees.raise(row(source, at), levels);
 
   private static List<Named> read(List<Named> columns) {
     columns.forEach(each -> each.onRead().run());
-    return columns;
+return Lists.filter(columns, Named::inStar);
   }
 
   /// Returns all columns of all items, or of the named one; null if there is none of that name.

@@ -96,6 +96,9 @@ final class WithBinder {
                 : context.expansion.define(
                     table.materialized(), () -> queries.knowing(known, this::query));
         binding.pop();
+        if (!recursive && SearchAndCycle.areIn(table)) {
+          throw new SqlError(SqlState.SYNTAX_ERROR, "WITH query is not recursive", table.at());
+        }
         columns = named(bound.query().columns(), table);
         definition = bound;
       }
@@ -104,9 +107,7 @@ final class WithBinder {
 
     private BoundQuery query() {
       Query query = (Query) table.statement();
-      if (table.search() != null || table.cycle() != null) {
-        throw SqlError.unsupported("SEARCH and CYCLE", table.at());
-      }
+      
       Query.SetOperation terms = union;
       return terms == null
           ? queries.query(query, outer)
@@ -118,9 +119,15 @@ final class WithBinder {
       inTerms = true;
       BoundQuery start = sets.side(terms.left());
       List<OutputColumn> first = Lists.map(named(start.columns(), table), WithBinder::decided);
-      BoundQuery.Working last = new BoundQuery.Working(first);
+      int declared = first.size();
+      SearchAndCycle added = SearchAndCycle.areIn(table) ? new SearchAndCycle(context, queries, table, first) : null;
+      if (added != null) {
+        start = added.start(sets.typed(start, first));
+        first = added.columns();
+      }
+      BoundQuery.Working last = new BoundQuery.Working(first, declared);
       working = last;
-      BoundQuery step = sets.side(terms.right());
+      BoundQuery step = sets.side(added == null ? terms.right() : added.passingOn(terms.right()));
       if (!recursive) {
         return queries.ordered(query, sets.combined(terms, start, step), outer);
       }
@@ -128,7 +135,7 @@ final class WithBinder {
       start = sets.typed(start, first);
       requireSame(table.name(), first, sets.common(terms, start, step), start);
       BoundQuery converted = sets.converted(step, first, query.at());
-      return new BoundQuery.Recursion(start, converted, terms.all(), last, first);
+      return new BoundQuery.Recursion(start, added == null ? converted : added.step(converted), terms.all(), last, first);
     }
 
     @Override

@@ -78,6 +78,7 @@ public final class AnswerCorpus {
           "impostors",
           "namesakes",
           "scopes",
+          "search-and-cycle",
           "volatile",
           "overloads",
           "edges",
