@@ -72,7 +72,10 @@ public final class Aggregates {
   ///
   /// @throws SqlError if the aggregate is not implemented (0A000)
   public static Accumulator accumulator(Call call) {
-    String name = call.function().name();
+    if (call.function().steps() instanceof Function.Steps steps) {
+return new UserAggregate(call, steps);
+}
+String name = call.function().name();
     @Nullable Accumulator found = numeric(name, call);
     if (found == null) {
       found = folded(name, call);
@@ -185,15 +188,15 @@ public final class Aggregates {
   /// Returns whether an aggregate gives exactly the same however its rows are parted among states
   /// that are then merged. Sums of floats do not.
   public static boolean merges(Function function, List<SqlType> arguments) {
-    String name = function.name();
+    String name = function.builtInName();
     return MERGING.contains(name)
         || (MERGING_IF_EXACT.contains(name)
             && arguments.getFirst().carrier() != Carrier.DOUBLE
             && !arguments.getFirst().equals(Types.INTERVAL));
   }
 
-  /// Returns whether an aggregate's state has all of its rows.
+  /// Returns whether an aggregate's state may have all of its rows.
   public static boolean collects(Function function) {
-    return Collections.NAMES.contains(function.name());
+    return function.isOfUsers() || Collections.NAMES.contains(function.name());
   }
 }

@@ -22,6 +22,11 @@ public sealed interface RoutineStatement extends Statement {
       @Nullable Body body)
       implements RoutineStatement {}
 
+  /// `CREATE AGGREGATE`.
+  ///
+  /// @param parameters null in the old syntax, which has the option `basetype`
+  record CreateAggregate(Position at, boolean orReplace, QualifiedName name, @Nullable List<FunctionParameter> parameters, List<Option> options) implements RoutineStatement {}
+
   /// A body written in SQL itself.
   sealed interface Body {}
 

@@ -93,6 +93,9 @@ public interface Catalog {
   /// Is told which of the users' functions the name at a place of the statement's own text means.
   default void chosen(Function function, Position at) {}
 
+  /// Is told of each call of a user-defined aggregate, in views too.
+  default void aggregated(Function aggregate) {}
+
   /// Returns all operators that a symbol may mean.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);
 

@@ -32,7 +32,7 @@ public final class Repeatable {
     return switch (expression) {
       case BoundExpression.Subquery subquery -> mindsOrder(subquery.query());
       case BoundExpression.Aggregate aggregate
-          when !IN_ANY_ORDER.contains(aggregate.function().name()) ->
+          when !IN_ANY_ORDER.contains(aggregate.function().builtInName()) ->
           true;
       default -> BoundTrees.anyChild(expression, Repeatable::mindsOrder);
     };

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.function.Function;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,8 +26,14 @@ public final class UserCalls {
   }
 
   private static void note(BoundExpression expression, Set<Integer> ids) {
-    if (expression instanceof BoundExpression.Call call && call.function().isOfUsers()) {
-      ids.add(call.function().id());
+    Function called = switch (expression) {
+      case BoundExpression.Call call -> call.function();
+      case BoundExpression.Aggregate call -> call.function();
+      case BoundExpression.WindowCall call -> call.function();
+      default -> null;
+    };
+    if (called != null && called.isOfUsers()) {
+      ids.add(called.id());
     }
   }
 

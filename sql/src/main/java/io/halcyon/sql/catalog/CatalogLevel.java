@@ -34,6 +34,7 @@ public final class CatalogLevel {
   private static final int LONG_CHAINS = 11;
   private static final int FORGONE = 10;
 private static final int GRANT_OPTIONS = 14;
+private static final int AGGREGATES = 14;
 
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
@@ -124,7 +125,8 @@ private static final int GRANT_OPTIONS = 14;
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
 case RoleDescriptor role when !role.entries().isEmpty() || Lists.any(role.defaults(), each -> each.grantable() || each.revoked() || each.kind() == DefaultPrivilege.Kind.FUNCTIONS) -> GRANT_OPTIONS;
-      case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
+      case FunctionDescriptor function when function.aggregate() != null -> AGGREGATES;
+case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
       case FunctionDescriptor function when function.overloads() -> OVERLOADS;
       case Descriptor _ when Lists.any(Dependencies.texts(object), Parser::hasLongChain) ->
           LONG_CHAINS;

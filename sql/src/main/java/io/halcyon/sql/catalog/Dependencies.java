@@ -156,6 +156,7 @@ public final class Dependencies {
     if (object instanceof FunctionDescriptor function) {
       ids.add(function.schema());
       ids.addAll(function.relations());
+ids.addAll(function.supportFunctions());
     }
     if (object instanceof TableDescriptor table) {
       for (Policy policy : table.security().policies()) {
@@ -200,7 +201,7 @@ public final class Dependencies {
               composite.attributes().stream().map(CompositeDescriptor.Attribute::type);
           case FunctionDescriptor function ->
               Stream.concat(
-                  Stream.of(function.result()),
+                  Stream.of(function.result(), function.stateType()),
                   function.parameters().stream().map(FunctionDescriptor.Parameter::type));
           default -> Stream.empty();
         };

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Function.Volatility;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param restricted whether only its owner may call it, and who has been granted that
 /// @param overloads whether it counts beside the built-in functions of its name in the bodies of
 ///   others; not so for one from before that was possible, as indexes may hold their results
+/// @param aggregate null unless it is one; it has no body then
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -41,7 +43,7 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean definer,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
     implements Descriptor {
   /// What a body is written in.
   public enum Language {
@@ -98,7 +100,17 @@ public record FunctionDescriptor(
 
   /// Returns what messages call it.
   public String kind() {
-    return procedure ? "procedure" : "function";
+    return procedure ? "procedure" : aggregate == null ? "function" : "aggregate";
+  }
+
+  /// Returns the ids of the user-defined functions that an aggregate is made of.
+  public List<Integer> supportFunctions() {
+    return aggregate == null ? List.of() : Lists.filter(List.of(aggregate.transition(), aggregate.finish()), each -> each >= CatalogSnapshot.FIRST_USER_ID);
+  }
+
+  /// Returns the OID of an aggregate's state; of a function, that of its result.
+  int stateType() {
+    return aggregate == null ? result : aggregate.stateType();
   }
 
   /// Returns the types by which it differs from others of its name.
@@ -114,7 +126,7 @@ public record FunctionDescriptor(
   /// Returns the ids of the relations whose rows it takes or returns.
   public List<Integer> relations() {
     return Stream.concat(
-            Stream.of(rowsOf, RowTypes.relation(result)),
+            Stream.of(rowsOf, RowTypes.relation(result), RowTypes.relation(stateType())),
             parameters.stream().map(each -> RowTypes.relation(each.type())))
         .filter(id -> id != 0)
         .distinct()
@@ -123,7 +135,7 @@ public record FunctionDescriptor(
 
   /// Returns whether it takes or returns a type.
   public boolean has(OwnType type) {
-    return type.is(result) || parameters.stream().anyMatch(each -> type.is(each.type()));
+    return type.is(result) || type.is(stateType()) || parameters.stream().anyMatch(each -> type.is(each.type()));
   }
 
   public FunctionDescriptor named(int newSchema, String newName) {
@@ -146,7 +158,7 @@ public record FunctionDescriptor(
         procedure,
         definer,
         restricted,
-        overloads);
+        overloads, aggregate);
   }
 
   public FunctionDescriptor with(
@@ -173,7 +185,7 @@ public record FunctionDescriptor(
         procedure,
         definer,
         restricted,
-        overloads);
+        overloads, aggregate);
   }
 
   public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
@@ -196,6 +208,6 @@ public record FunctionDescriptor(
         procedure,
         asDefiner,
         isRestricted,
-        overloads);
+        overloads, aggregate);
   }
 }

@@ -80,7 +80,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
                   overloadsFor(each, functions),
                   each.volatility(),
                   new TreeMap<>(each.settings()),
-                  each.body())
+                  each.aggregate() == null ? each.body() : each.aggregate())
               .toString());
     }
     return meaning;

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -18,6 +19,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -194,7 +196,7 @@ public final class Routines {
         new Function(
             function.id(),
             function.name(),
-            function.procedure() ? Function.Kind.PROCEDURE : Function.Kind.FUNCTION,
+            function.procedure() ? Function.Kind.PROCEDURE : function.aggregate() == null ? Function.Kind.FUNCTION : Function.Kind.AGGREGATE,
             Function.OF_USERS,
             variadic,
             function.strict(),
@@ -206,8 +208,7 @@ public final class Routines {
             Lists.map(inputs, Routines::plain),
             Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
             Lists.map(inputs, OutputColumn::name),
-            defaults,
-            0);
+            defaults, 0, steps(function.aggregate()));
     return new Routine(
         function,
         signature,
@@ -216,6 +217,19 @@ public final class Routines {
         results.size() > 1 || (result.isComposite() && !function.givesParameters()),
         reach(function),
         function.definer() ? catalog.owner(function.id()).name() : null);
+  }
+
+  private Function.@Nullable Steps steps(@Nullable AggregateDefinition aggregate) {
+    return aggregate == null ? null : new Function.Steps(signature(aggregate.transition()), aggregate.finish() == 0 ? null : signature(aggregate.finish()), catalog.type(aggregate.stateType()).declaredAs(null), aggregate.initial());
+  }
+
+  /// Does not go through the cache, which is being updated.
+  private Function signature(int id) {
+    return catalog.find(id) instanceof FunctionDescriptor own ? resolve(own).signature() : Objects.requireNonNull(Functions.find(id));
+  }
+
+  private Collection<String> namesCalledBy(FunctionDescriptor function) {
+    return function.aggregate() == null ? function.calls() : function.supportFunctions().stream().flatMap(id -> Stream.ofNullable(catalog.find(id))).map(Descriptor::name).toList();
   }
 
   /// Returns what each of the arguments is that a `VARIADIC` parameter gathers; null if it cannot
@@ -244,18 +258,21 @@ public final class Routines {
   /// Returns all that a body may call, directly or not: any of a name that it has may be meant.
   List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
     List<FunctionDescriptor> found = new ArrayList<>();
-    Set<String> seen = new HashSet<>(function.calls());
+    Set<String> seen = new HashSet<>(namesCalledBy(function));
     Deque<String> left = new ArrayDeque<>(seen);
     for (String name = left.poll(); name != null; name = left.poll()) {
       for (FunctionDescriptor called : named(name)) {
         found.add(called);
-        called.calls().stream().filter(seen::add).forEach(left::add);
+        namesCalledBy(called).stream().filter(seen::add).forEach(left::add);
       }
     }
     return found;
   }
 
   private Reach reach(FunctionDescriptor function) {
+    if (function.aggregate() != null) {
+      return function.supportFunctions().stream().map(id -> catalog.find(id) instanceof FunctionDescriptor step ? reach(step) : Reach.NONE).reduce(Reach.NONE, Reach::max);
+    }
     Reach reach =
         calledBy(function).stream()
             .map(FunctionDescriptor::reach)

@@ -3,6 +3,7 @@ package io.halcyon.sql.function;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A function, aggregate or window function: its signature.
 ///
@@ -17,12 +18,13 @@ import java.util.List;
 /// @param argumentNames for `name => value`; may be empty
 /// @param defaults what stands for the last arguments where they are left out, as SQL
 /// @param directArguments of an ordered-set aggregate: how many precede `WITHIN GROUP`
+/// @param steps of a user-defined aggregate; else null
 public record Function(
     int id,
     String name,
     Kind kind,
     String implementation,
-    @org.jspecify.annotations.Nullable SqlType variadicElement,
+    @Nullable SqlType variadicElement,
     boolean strict,
     boolean returnsSet,
     Volatility volatility,
@@ -31,7 +33,13 @@ public record Function(
     List<Output> outputs,
     List<String> argumentNames,
     List<String> defaults,
-    int directArguments) {
+    int directArguments, @Nullable Steps steps) {
+  /// The functions that a user-defined aggregate calls.
+  ///
+  /// @param state may be polymorphic
+  /// @param initial the first state, as text; null for NULL
+  public record Steps(Function transition, @Nullable Function finish, SqlType state, @Nullable String initial) {}
+
   /// The implementation of all that users have made: their session runs them.
   public static final String OF_USERS = "user";
 
@@ -57,8 +65,7 @@ public record Function(
         arguments,
         List.of(),
         List.of(),
-        List.of(),
-        0);
+        List.of(), 0, null);
   }
 
   /// What can be called how.
@@ -90,6 +97,11 @@ public record Function(
 
   public boolean isOfUsers() {
     return implementation.equals(OF_USERS);
+  }
+
+  /// Returns the name by which rules know a built-in function; empty for a user's, which may share it.
+  public String builtInName() {
+    return isOfUsers() ? "" : name;
   }
 
   public boolean isAggregate() {

@@ -1,12 +1,14 @@
 package io.halcyon.sql.parser;
 
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.Locale;
 
 /// `CREATE` of the objects that extend PostgreSQL itself: aggregates, operators, casts, languages
-/// and so on. Checked and refused.
+/// and so on. Most are only checked, and refused.
 final class DefinitionParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -25,9 +27,12 @@ final class DefinitionParser {
   /// Reads the object behind `CREATE [OR REPLACE]`.
   Statement create(Position at, int start, boolean orReplace) {
     String word = cursor.kind() == TokenKind.KEYWORD ? cursor.text() : "";
-    String command =
+    if (word.equals("aggregate")) {
+return aggregate(at, orReplace);
+}
+String command =
         switch (word) {
-          case "aggregate" -> aggregate();
+          
           case "trusted", "procedural", "language" -> language();
           case "rule" -> rule();
           case "transform" -> transform();
@@ -60,15 +65,11 @@ final class DefinitionParser {
     };
   }
 
-  private String aggregate() {
+  private Statement aggregate(Position at, boolean orReplace) {
     cursor.expect("aggregate");
-    names.function();
+    QualifiedName name = names.function();
     boolean old = cursor.at("(") && cursor.ahead(2, "=");
-    if (!old) {
-      signatures.aggregate();
-    }
-    options.definition();
-    return "AGGREGATE";
+    return new RoutineStatement.CreateAggregate(at, orReplace, name, old ? null : signatures.aggregate(), options.definition());
   }
 
   private String language() {

@@ -34,6 +34,13 @@ final class RoutinePrinter {
   void print(RoutineStatement statement, Consumer<Statement> statements) {
     switch (statement) {
       case RoutineStatement.CreateFunction function -> function(function, statements);
+      case RoutineStatement.CreateAggregate aggregate -> {
+        out.raw("CREATE ").when(aggregate.orReplace(), "OR REPLACE ").name("AGGREGATE ", aggregate.name());
+        if (aggregate.parameters() != null) {
+          objects.signature(aggregate.parameters(), true);
+        }
+        options.assigned(" (", aggregate.options());
+      }
       case RoutineStatement.Return result -> expressions.optional("RETURN ", result.value());
       case RoutineStatement.AlterFunction alter -> {
         out.raw("ALTER ").raw(alter.routine().kind().words()).raw(" ");

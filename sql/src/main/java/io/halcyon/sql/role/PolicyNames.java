@@ -112,6 +112,11 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
     return names.functions(name);
   }
 
+@Override
+public void aggregated(Function aggregate) {
+guard.aggregated(aggregate);
+}
+
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     return names.operators(schema, symbol, prefix);

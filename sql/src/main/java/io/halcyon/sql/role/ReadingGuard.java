@@ -415,6 +415,11 @@ readsConstraint(table, conflict.constraint());
     calls.put(at.offset(), meant.schema());
   }
 
+  @Override
+  public void aggregated(io.halcyon.sql.function.Function aggregate) {
+    indirect.add(new Indirect(authority, Privilege.EXECUTE, aggregate.id()));
+  }
+
   /// Returns the ids of the schemas of the users' functions that are called, by the calls' offsets.
   public Map<Integer, Integer> calls() {
     return Map.copyOf(calls);

@@ -94,9 +94,9 @@ record FunctionChecks(Schema schema) {
 
   /// Those who call it have gone by its signature.
   static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
-    if (old.procedure() != made.procedure()) {
+    if (!old.kind().equals(made.kind())) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
-          .withDetail("\"%s\" is a %s.".formatted(old.name(), old.kind()));
+          .withDetail("\"%s\" is %s.".formatted(old.name(), old.aggregate() == null ? "a " + old.kind() : "an aggregate function"));
     }
     if (old.result() != made.result()
         || old.rowsOf() != made.rowsOf()

@@ -39,7 +39,7 @@ record FunctionEditor(Schema schema) {
   static boolean edits(ObjectKind kind) {
     return kind == ObjectKind.FUNCTION
         || kind == ObjectKind.PROCEDURE
-        || kind == ObjectKind.ROUTINE;
+        || kind == ObjectKind.ROUTINE || kind == ObjectKind.AGGREGATE;
   }
 
   /// Returns the function that a statement speaks of.
@@ -114,6 +114,9 @@ record FunctionEditor(Schema schema) {
 
   String alter(RoutineStatement.AlterFunction alter) {
     FunctionDescriptor function = find(alter.routine());
+if (function.aggregate() != null) {
+throw isAggregate(function);
+}
     FunctionAttributes said =
         new FunctionAttributes(schema, alter.attributes(), function, function.procedure());
     schema
@@ -124,6 +127,10 @@ record FunctionEditor(Schema schema) {
                 .with(said.volatility, said.strict, said.settings, function.comment())
                 .secured(said.definer, function.restricted()));
     return "ALTER " + alter.routine().kind().words();
+  }
+
+  private static SqlError isAggregate(FunctionDescriptor function) {
+    return new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
   }
 
   String comment(ObjectStatement.Comment comment) {
@@ -168,7 +175,9 @@ record FunctionEditor(Schema schema) {
       FunctionDescriptor found = routines.lookUp(object);
       if (found == null) {
         schema.skipIf(drop.ifExists(), routines.missing(object));
-      } else {
+      } else if (found.aggregate() != null && drop.kind() == ObjectKind.FUNCTION) {
+throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate functions.");
+} else {
         schema
             .consequences()
             .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
@@ -215,6 +224,15 @@ record FunctionEditor(Schema schema) {
         case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
         case TableDescriptor table ->
             dependents.addAll(removeUses(table, function, calls, cascade));
+        case FunctionDescriptor aggregate when aggregate.supportFunctions().contains(function.id()) -> {
+          String described = "function " + schema.snapshot().routines().described(aggregate);
+          if (cascade) {
+            schema.cascadesTo(described);
+            remove(aggregate, true);
+          } else {
+            dependents.add(described);
+          }
+        }
         case DomainDescriptor domain when calls -> dependents.add("type " + domain.name());
         case null, default -> {}
       }

@@ -70,7 +70,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
   }
 
-  private static boolean isBuiltIn(String name) {
+  static boolean isBuiltIn(String name) {
     return !Catalog.BUILT_IN.functions(List.of(name)).isEmpty();
   }
 
@@ -101,7 +101,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         create.procedure(),
         attributes.definer,
         old != null && old.restricted(),
-        isBuiltIn(create.name().last()) && schema.storage().level() >= CatalogLevel.OVERLOADS);
+        isBuiltIn(create.name().last()) && schema.storage().level() >= CatalogLevel.OVERLOADS, null);
   }
 
   private Language language(FunctionAttributes attributes) {
@@ -141,7 +141,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     };
   }
 
-  private List<Parameter> parameters() {
+  List<Parameter> parameters() {
     List<Parameter> all = new ArrayList<>();
     for (FunctionParameter written : create.parameters()) {
       Mode mode =

@@ -186,7 +186,8 @@ public final class Schema {
           case TableStatement.CreateSequence create -> new SequenceMaker(this).create(create);
           case TableStatement.AlterSequence alter -> new SequenceMaker(this).alter(alter);
           case RoutineStatement.CreateFunction create -> new FunctionMaker(this, create).run();
-          case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
+          case RoutineStatement.CreateAggregate create -> new AggregateMaker(this, create).run();
+case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
           case RoutineStatement.CreateTrigger create -> new TriggerMaker(this).create(create);
           case RoutineStatement.CreatePolicy create -> new PolicyMaker(this).create(create);
           case RoutineStatement.AlterPolicy alter -> new PolicyMaker(this).alter(alter);
@@ -252,7 +253,7 @@ public final class Schema {
   private String drop(ObjectStatement.Drop drop) {
     return switch (drop.kind()) {
       case EXTENSION -> new Extensions(this).drop(drop);
-      case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).drop(drop);
+      case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).drop(drop);
       case TRIGGER -> new TriggerMaker(this).drop(drop);
       case POLICY -> new PolicyMaker(this).drop(drop);
       default -> new Dropper(this).drop(drop);
@@ -262,7 +263,7 @@ public final class Schema {
   private String rename(ObjectStatement.Rename rename) {
     return switch (rename.object().kind()) {
       case DATABASE -> new DatabaseMaker(this).rename(rename);
-      case FUNCTION, PROCEDURE, ROUTINE ->
+      case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
           new FunctionEditor(this).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerMaker(this).rename(rename);
       case POLICY -> new PolicyMaker(this).rename(rename);
@@ -274,7 +275,7 @@ public final class Schema {
     return switch (comment.target().kind()) {
       case DATABASE -> new DatabaseMaker(this).comment(comment);
       case EXTENSION -> new Extensions(this).comment(comment);
-      case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).comment(comment);
+      case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).comment(comment);
       case TRIGGER -> new TriggerMaker(this).comment(comment);
       case POLICY -> new PolicyMaker(this).comment(comment);
       default -> new Renamer(this).comment(comment);

@@ -179,7 +179,7 @@ record ViewMaker(Schema schema) {
     };
   }
 
-  private static String text(Option option) {
+  static String text(Option option) {
     return switch (option.value()) {
       case null -> "true";
       case Option.Word(String word) -> word;

@@ -6,6 +6,8 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.lexer.QuotedName;
@@ -122,6 +124,9 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) impl
 
   @Override
   public String definition() {
+    if (function.aggregate() != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
+    }
     String quote = "$" + function.kind();
     while (function.body().contains(quote)) {
       quote += "x";

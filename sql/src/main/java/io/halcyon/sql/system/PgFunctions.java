@@ -36,7 +36,8 @@ final class PgFunctions {
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_proc", PgFunctions::functions),
-        SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
+        SystemTable.of("pg_catalog.pg_aggregate", PgAggregates::fill),
+SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
         SystemTable.of("information_schema.routines", PgFunctions::routines),
         SystemTable.of("information_schema.parameters", PgFunctions::parameters),
         SystemTable.of("pg_catalog.pg_operator", PgFunctions::operators),
@@ -98,6 +99,9 @@ final class PgFunctions {
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
             .set("proconfig", DatabaseRows.config(function.settings()))
             .set("prosrc", function.body());
+if (function.aggregate() != null) {
+var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggregate_dummy");
+}
   }
 
   private static String letter(Mode mode) {
@@ -130,7 +134,7 @@ final class PgFunctions {
               .all(catalog.schemaName(function.schema()), "specific_schema", "routine_schema")
               .set("specific_name", function.name() + "_" + function.id())
               .set("routine_name", function.name())
-              .set("routine_type", function.kind().toUpperCase(Locale.ROOT))
+              .set("routine_type", function.aggregate() != null ? null : function.kind().toUpperCase(Locale.ROOT))
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())

@@ -66,6 +66,7 @@ public final class AnswerCorpus {
           "rewrites",
           "blocks",
           "routines",
+          "user-aggregates",
           "portals",
           "documents",
           "instead",

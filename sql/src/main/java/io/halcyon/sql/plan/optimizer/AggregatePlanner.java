@@ -125,7 +125,7 @@ record AggregatePlanner(Planner planner) {
   }
 
   private @Nullable PhysicalPlan indexEnd(GroupedScan table, BoundExpression.Aggregate aggregate) {
-    String name = aggregate.function().name();
+    String name = aggregate.function().builtInName();
     if (!(name.equals("min") || name.equals("max")) || aggregate.filter() != null) {
       return null;
     }

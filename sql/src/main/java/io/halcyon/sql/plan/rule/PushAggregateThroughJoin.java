@@ -83,7 +83,7 @@ public final class PushAggregateThroughJoin {
       return false;
     }
     SqlType type = aggregate.type();
-    return switch (aggregate.function().name()) {
+    return switch (aggregate.function().builtInName()) {
       case "count" -> true;
       case "sum" -> type.equals(Types.INT8) || type.equals(Types.NUMERIC);
       case "min", "max" ->
