@@ -52,10 +52,13 @@ public final class ChangeBinder {
       Function<RelationDescriptor, Target> targets,
       SessionContext session,
       List<SqlType> declared) {
-    BindContext context = new BindContext(catalog, session, declared, false, targets);
+    return SystemColumns.asNeeded(system -> {
+BindContext context = new BindContext(catalog, session, declared, false, targets);
+context.systemColumns = system;
     BoundChange change =
         new ChangeBinder(context, new QueryBinder(context), targets).change(statement);
     return new Bound(change, List.copyOf(context.changed), context.parameters.decided());
+});
   }
 
   BoundChange change(DataStatement statement) {

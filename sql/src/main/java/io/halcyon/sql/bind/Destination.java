@@ -60,7 +60,10 @@ record Destination(
     } else {
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }
-    scope.typeRows(named.row());
+    if (columns == null && rows.columns().size() > table.columns().size()) {
+scope.storedValuesAt(table.columns().size());
+}
+scope.typeRows(named.row());
     scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));
   }
 

@@ -360,6 +360,10 @@ final class ExpressionBinder {
     if (variable != null) {
       return variable;
     }
+    // Last, since tables and functions may have columns and variables of these names.
+    if (!reference.star() && SystemColumns.has(parts.getLast()) && scope.systemColumn(parts, context.systemColumns, at) instanceof BoundExpression system) {
+      return system;
+    }
     if (parts.size() == 1) {
       @Nullable BoundExpression whole = scope.wholeRow(parts.getFirst(), at);
       if (whole != null) {

@@ -192,12 +192,16 @@ return common;
           "relation \"" + String.join(".", name) + "\" does not exist",
           relation.at());
     }
-    List<OutputColumn> columns = found.outputs();
+    RelationDescriptor scanned = context.systemColumns.scanned(found);
+List<OutputColumn> columns = scanned.outputs();
     context.expansion.make(1 + columns.size(), relation.at());
     List<OutputColumn> named = named(columns, relation.alias(), known);
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     scope.typeRows(found.row());
+if (columns.size() > found.columns().size()) {
+scope.storedValuesAt(found.columns().size());
+}
 scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
     RowLock lock = locking.of(known);
     if (lock != null) {
@@ -206,8 +210,8 @@ scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT)
     return switch (found.kind()) {
       case TABLE ->
           new PolicyBinder(context, found, context.view)
-              .read(new BoundQuery.Scan(found, named, lock));
-      case VIRTUAL -> new BoundQuery.Scan(found, named, lock);
+              .read(new BoundQuery.Scan(scanned, named, lock));
+      case VIRTUAL -> new BoundQuery.Scan(scanned, named, lock);
       case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
         if (lock != null) {
           throw new SqlError(
@@ -216,7 +220,7 @@ scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT)
                   .formatted(
                       found.kind().computed() ? "sequence" : "materialized view", found.name()));
         }
-        yield new BoundQuery.Scan(found, named, null);
+        yield new BoundQuery.Scan(scanned, named, null);
       }
       case VIEW ->
           queries.view(

@@ -52,13 +52,16 @@ public final class QueryBinder {
       Catalog catalog,
       SessionContext session,
       BiConsumer<String, BoundExpression.Constant> literals) {
-    BindContext context = new BindContext(catalog, session, List.of(), true);
+    return SystemColumns.asNeeded(system -> {
+BindContext context = new BindContext(catalog, session, List.of(), true);
+context.systemColumns = system;
     context.coercion.onLiteral((written, meant) -> {
       if (context.view == 0) {
         literals.accept(written, meant);
       }
     });
     return new QueryBinder(context).query(query, null);
+});
   }
 
   /// Binds a query with parameters, and finds the types of those that are not declared.
@@ -72,9 +75,12 @@ public final class QueryBinder {
       @Nullable Function<RelationDescriptor, Target> targets,
       SessionContext session,
       List<SqlType> declared) {
-    BindContext context = new BindContext(catalog, session, declared, false, targets);
+    return SystemColumns.asNeeded(system -> {
+BindContext context = new BindContext(catalog, session, declared, false, targets);
+context.systemColumns = system;
     BoundQuery bound = new QueryBinder(context).query(query, null);
     return new Bound(bound, List.copyOf(context.changed), context.parameters.decided());
+});
   }
 
   /// Binds a query inside of another, or the outermost.

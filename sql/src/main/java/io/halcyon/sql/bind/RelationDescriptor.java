@@ -129,6 +129,6 @@ public record RelationDescriptor(
   public RelationDescriptor withStoredValues() {
     List<Column> all = new ArrayList<>(columns);
     all.add(new Column("", Types.BYTEA, -1, true, true));
-    return new RelationDescriptor(id, version, schema, name, all, kind, null);
+    return new RelationDescriptor(id, version, schema, name, all, key, kind, null);
   }
 }

@@ -75,6 +75,7 @@ public final class Scope {
   /// What is said of an item after it has been added; its copies in other scopes share it.
   private static final class Traits {
     private ColumnUse reads = ColumnUse.UNCHECKED;
+private int storedAt = -1;
 private int starWidth = Integer.MAX_VALUE;
   }
 
@@ -194,6 +195,11 @@ public record Named(String name, BoundExpression expression, String source, Runn
   /// Has the uses of the columns of the item added last reported.
   void reportReads(ColumnUse reads) {
     sources.getLast().traits().reads = reads;
+  }
+
+  /// Says which column of the item added last has the stored values of its rows.
+  void storedValuesAt(int place) {
+    sources.getLast().traits().storedAt = place;
   }
 
   /// Leaves all but the first columns of the item added last out of `*`.
@@ -429,6 +435,24 @@ shown.remove(left);
 source.traits().reads.add(ColumnUse.SYSTEM);
     return BoundTrees.raise(
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
+  }
+
+  /// Returns one of the {@link SystemColumns} of the nearest table that a name fits; null if none does.
+  @Nullable BoundExpression systemColumn(List<String> parts, SystemColumns columns, Position at) {
+    List<Source> tables = concealed ? List.of() : Lists.filter(sources, each -> each.table() != 0 && (parts.size() == 1 || qualifies(each, parts)));
+    if (tables.size() > 1) {
+      throw ambiguous(parts.getLast(), at);
+    }
+    if (tables.isEmpty()) {
+      boolean hides = !concealed && parts.size() == 2 && has(parts.getFirst());
+      BoundExpression around = outer == null || hides ? null : outer.systemColumn(parts, columns, at);
+      return around == null ? null : BoundTrees.raise(around, 1);
+    }
+    Source table = tables.getFirst();
+    requireReferable(table.name(), at);
+    table.traits().reads.add(ColumnUse.SYSTEM);
+    int place = table.traits().storedAt;
+    return columns.read(parts.getLast(), place < 0 ? null : new BoundExpression.Column(at, Types.BYTEA, -1, 0, table.first() + place, table.name(), "*"), at);
   }
 
   private @Nullable BoundExpression findBare(String name, int levels, Position at) {

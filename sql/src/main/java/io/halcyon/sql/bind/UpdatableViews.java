@@ -184,6 +184,7 @@ scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     Scope scope = new Scope(null);
     if (computed == null) {
       scope.addTable(name, schema, columns, base.id());
+scope.storedValuesAt(columns.size());
     } else {
       // Nothing comes behind it.
       scope.addComputed(name, schema, columns, computed, 0);

@@ -36,6 +36,10 @@ public final class CatalogLevel {
 private static final int GRANT_OPTIONS = 14;
 private static final int AGGREGATES = 14;
 
+/// From this level on transactions store a version with each row that they write.
+public static final int ROW_VERSIONS = 14;
+
+
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
   private static final int DEFERRALS = 7;

@@ -112,9 +112,9 @@ final class ChangeRunner {
         rows -> {
           if (upsert == null) {
             PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
-            done(insert, withRaw(triggers().insert(table, rows, admission)));
+            done(insert, withVersions(triggers().insert(table, rows, admission)));
           } else {
-            upsert.insert(rows, changed -> done(insert, withRaw(changed)));
+            upsert.insert(rows, changed -> done(insert, changed));
           }
         };
     RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
@@ -262,12 +262,9 @@ final class ChangeRunner {
     }
   }
 
-  /// Returns rows with a column for their stored values, which nobody looks at.
-  private static Batch withRaw(Batch rows) {
-    List<Vector> columns = new ArrayList<>(rows.columns());
-    columns.add(Vector.repeat(io.halcyon.sql.type.Carrier.OBJECT, null, rows.size()));
-    return new Batch(rows.size(), columns);
-  }
+  private Batch withVersions(Batch rows) {
+return transaction.changes().withVersions(rows, false);
+}
 
   private void update(BoundChange.Update update) {
     TableDescriptor table = layout(update).table();
@@ -297,8 +294,8 @@ final class ChangeRunner {
           Triggers.Done changed =
               triggers()
                   .update(table, before, new Batch(source.size(), columns), assigned, admission);
-          Batch beside = new Batch(source.size(), source.columns().subList(width, sourceWidth));
-          done(update, Batches.beside(changed.rows(), changed.of(beside)));
+          Batch beside = new Batch(source.size(), source.columns().subList(width + 1, sourceWidth));
+          done(update, Batches.beside(withVersions(changed.rows()), changed.of(beside)));
         });
   }
 

@@ -25,6 +25,7 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.Deferrals;
+import io.halcyon.sql.table.RowVersions;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
@@ -56,6 +57,7 @@ final class EngineTransaction implements DdlTransaction {
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
+private int rowVersion = RowVersions.NONE;
 
   /// Whether it has begun to change the schema.
   private boolean changing;
@@ -541,9 +543,16 @@ final class EngineTransaction implements DdlTransaction {
               this::written,
               tables,
               mode.isolation(),
-              new Deferrals(() -> engine.memory().statement(() -> false)));
+              new Deferrals(() -> engine.memory().statement(() -> false)), this::rowVersion);
     }
     return changes;
+  }
+
+  private int rowVersion() {
+    if (rowVersion == RowVersions.NONE && engine.storage().level() >= CatalogLevel.ROW_VERSIONS) {
+      rowVersion = RowVersions.next();
+    }
+    return rowVersion;
   }
 
   boolean anyDeferred() {

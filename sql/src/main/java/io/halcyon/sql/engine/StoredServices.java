@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -33,8 +34,10 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.statistics.TableStatistics;
+import io.halcyon.sql.table.RowVersions;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Bytes;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -399,6 +402,14 @@ final class StoredServices extends CatalogServices implements JobListing {
   @Override
   public void forgetSequenceValues() {
     sequences.forget();
+  }
+
+  @Override
+  public long rowVersion(Bytes stored, boolean xmax) {
+    if (!xmax && engine.storage().level() < CatalogLevel.ROW_VERSIONS) {
+      throw CatalogLevel.tooLow();
+    }
+    return RowVersions.systemColumn(stored, xmax);
   }
 
   @Override

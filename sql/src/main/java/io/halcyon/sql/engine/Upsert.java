@@ -119,8 +119,8 @@ final class Upsert {
 
   /// Inserts rows, which lack their generated columns.
   ///
-  /// @param changed takes the rows that were inserted, and those that were changed, as they are now
-  void insert(Batch rows, Consumer<Batch> changed) {
+  /// @param changed takes the rows that were inserted, and those that were changed, as they are now, with their versions
+ void insert(Batch rows, Consumer<Batch> changed) {
     for (Batch portion : triggers().portions(table, rows)) {
       Batch proposed = triggers().proposed(table, portion);
       // A row that may not be there is an error even where another is in its place.
@@ -155,11 +155,11 @@ final class Upsert {
       triggers().add(table, fresh);
     }
     int[] met = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
-    Batch all = fresh;
+    Batch all = transaction.changes().withVersions(fresh, false);
     if (update != null && met.length > 0) {
       List<byte[]> keys =
           Arrays.stream(met).mapToObj(row -> Objects.requireNonNull(keyOf.get(row))).toList();
-      all = inProposedOrder(fresh, inserted, update(update, stored(keys), rows, met));
+      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, met));
     }
     if (all.size() > 0) {
       changed.accept(all);
@@ -197,7 +197,7 @@ final class Upsert {
             .sorted(Comparator.comparingInt(row -> places[row]))
             .mapToInt(Integer::intValue)
             .toArray();
-    return Batches.concat(List.of(fresh, updated.rows()), table.relation("").outputs())
+    return Batches.concat(List.of(fresh, updated.rows()), transaction.changes().stored(table).outputs())
         .select(order, order.length);
   }
 
@@ -293,7 +293,7 @@ final class Upsert {
     int[] changed = done.places();
     IntStream left =
         changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
-    return new Updated(done.rows(), left.map(row -> met[row]).toArray());
+    return new Updated(transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
   }
 
   private CompiledExpression compiled(BoundExpression expression, int width) {

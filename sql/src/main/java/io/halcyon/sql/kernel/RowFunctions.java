@@ -2,8 +2,10 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -16,6 +18,8 @@ final class RowFunctions {
   private RowFunctions() {}
 
   static void define(KernelTable table) {
+    table.oneIn("row_xmin", (Bytes row, SessionContext session) -> session.services().rowVersion(row, false));
+    table.oneIn("row_xmax", (Bytes row, SessionContext session) -> session.services().rowVersion(row, true));
     table.typed(
         "record_field",
         types ->

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.table.RowVersions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ final class Widths {
     for (Difference each : differences) {
       if (columns(each.now()) > columns(each.old())) {
         requireColumns(columns(each.now()));
+      }
+      if (each.now() instanceof TableDescriptor table && table.nextColumn() > RowVersions.FIELD) {
+        throw new SqlError(SqlState.TOO_MANY_COLUMNS, "table \"%s\" has used up its column numbers".formatted(table.name()));
       }
       if (widestIndex(each.now()) > Math.max(INDEX_COLUMNS_MAX, widestIndex(each.old()))) {
         throw new SqlError(

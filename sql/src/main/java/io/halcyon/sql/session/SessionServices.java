@@ -14,6 +14,7 @@ import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Bytes;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,11 @@ public interface SessionServices {
   /// @param column name or `attnum`; null for any
   default @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
     throw SqlError.unsupported("a question about privileges outside of a session");
+  }
+
+  /// Returns `xmin` or `xmax` of a row, given its stored value.
+  default long rowVersion(Bytes stored, boolean xmax) {
+    throw SqlError.unsupported("a system column outside of a session");
   }
 
   /// Takes the next values of a sequence, one at least.

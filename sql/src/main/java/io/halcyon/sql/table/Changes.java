@@ -22,6 +22,7 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Manner;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -70,16 +72,17 @@ public final class Changes {
 
   /// @param catalog as the transaction sees it at the moment
   /// @param layouts of the tables of that catalog
-  public Changes(
+  /// @param rowVersion that the transaction writes rows with
+public Changes(
       StorageTransaction transaction,
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       StoredTables tables,
       Isolation isolation,
-      Deferrals deferrals) {
+      Deferrals deferrals, IntSupplier rowVersion) {
     this.transaction = transaction;
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
-    this.writes = new HeldWrites(transaction, tables, prefetches);
+    this.writes = new HeldWrites(transaction, tables, prefetches, rowVersion);
     this.exclusions = new Exclusions(this, writes);
     this.moved = new MovedRows(transaction);
     this.catalog = catalog;
@@ -239,7 +242,7 @@ public final class Changes {
     for (int row = 0; before != null && row < keys.size(); row++) {
       if (now.overtaken != null && now.overtaken.contains(keys.get(row).array())) {
         byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
-        if (stored == null || !new Bytes(stored).equals(before.columns().getLast().get(row))) {
+        if (stored == null || !RowVersions.sameColumns(stored, TableWriter.stored(before, row))) {
           throw new SqlError(
                   SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
                   "tuple to be changed was already modified by an operation triggered by the current command")
@@ -270,6 +273,15 @@ public final class Changes {
   private void moving(int table) {
     writing(catalog.get().table(table), null);
     seeLatest();
+  }
+
+  /// Returns rows that were just written, with the column from which `RETURNING` reads their versions.
+  ///
+  /// @param conflicted whether `ON CONFLICT` has updated them
+  public Batch withVersions(Batch rows, boolean conflicted) {
+    List<Vector> columns = new ArrayList<>(rows.columns());
+    columns.add(Vector.repeat(Carrier.OBJECT, RowVersions.written(writes.rowVersion(), conflicted), rows.size()));
+    return new Batch(rows.size(), columns);
   }
 
   /// Returns what makes the changes that statements ask for.

@@ -242,7 +242,12 @@ final class EntryLayout {
   /// @param before the value that it takes the place of; null if there is none
   /// @throws SqlError 54000 if it is too large
   byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
-    byte[] value = index.inverted() ? NO_VALUE : codec.encode(row, stored, before);
+    return value(row, before, RowVersions.NONE);
+  }
+
+  /// The same, with a version if it is the row itself.
+  byte[] value(@Nullable Object[] row, byte @Nullable [] before, int version) {
+    byte[] value = index.inverted() ? NO_VALUE : codec.encode(row, stored, before, index.primary() ? version : RowVersions.NONE);
     if (value.length > StoredKey.VALUE_BYTES_MAX && !index.primary() && !table.temporary()) {
       throw new SqlError(
           SqlState.PROGRAM_LIMIT_EXCEEDED,

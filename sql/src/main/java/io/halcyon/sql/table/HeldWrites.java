@@ -8,6 +8,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of a statement of several parts that all must see what was there before it: held back
@@ -18,6 +19,7 @@ final class HeldWrites implements EntryWrites {
   private final StoredTables tables;
   private final Presumed presumed;
   private final Prefetches prefetches;
+private final IntSupplier rowVersion;
   private @Nullable SpillingMap held;
   private ValueRoom room = ValueRoom.ANY;
 
@@ -51,11 +53,12 @@ final class HeldWrites implements EntryWrites {
     }
   }
 
-  HeldWrites(StorageTransaction transaction, StoredTables tables, Prefetches prefetches) {
+  HeldWrites(StorageTransaction transaction, StoredTables tables, Prefetches prefetches, IntSupplier rowVersion) {
+this.rowVersion = rowVersion;
     this.prefetches = prefetches;
     this.transaction = transaction;
     this.tables = tables;
-    this.presumed = new Presumed(transaction);
+    this.presumed = new Presumed(transaction, rowVersion);
   }
 
   Presumed presumed() {
@@ -194,6 +197,11 @@ final class HeldWrites implements EntryWrites {
   public boolean mayHaveValuesApart() {
     return transaction.hasValuesApart();
   }
+
+@Override
+public int rowVersion() {
+return rowVersion.getAsInt();
+}
 
   @Override
   public void givingUp(List<byte[]> keys) {

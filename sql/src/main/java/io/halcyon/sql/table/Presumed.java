@@ -10,6 +10,7 @@ import io.halcyon.sql.table.EntryWrites.Wanted;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has taken for granted without asking, so that its commit has to find it so
@@ -18,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// nothing before the commit. Owned by the session's thread.
 public final class Presumed {
   private final StorageTransaction transaction;
-  private boolean allowed;
+  private final IntSupplier rowVersion;
+private boolean allowed;
   private boolean patched;
   private @Nullable UpdatePushdown returning;
   private List<Wanted> vacant = List.of();
 
-  Presumed(StorageTransaction transaction) {
+  Presumed(StorageTransaction transaction, IntSupplier rowVersion) {
+this.rowVersion = rowVersion;
     this.transaction = transaction;
   }
 
@@ -75,7 +78,7 @@ public final class Presumed {
       return false;
     }
     UpdatePushdown pushdown = new UpdatePushdown(layout, key, context);
-    byte[] patch = pushdown.patch(update);
+    byte[] patch = pushdown.patch(update, rowVersion.getAsInt());
     boolean done = patch != null && transaction.patch(key, patch);
     returning = done && update.returning().given() ? pushdown : null;
     return done;

@@ -44,7 +44,7 @@ record ReferenceCheck(
             layouts,
             tables,
             TransactionMode.Isolation.SERIALIZABLE,
-            new Deferrals(() -> MemoryBudget.alone(0)));
+            new Deferrals(() -> MemoryBudget.alone(0)), () -> RowVersions.NONE);
     checks.statement(context);
     checks.checkForeignKey(child, key, rows);
     checks.statementEnded();

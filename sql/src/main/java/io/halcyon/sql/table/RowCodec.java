@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | 5 | varint of a length, and bytes as {@link ValueCodec} makes them |
 /// | 7 | varint of a length, and the name under which these bytes are {@linkplain ValuesApart apart} |
 ///
-/// The format is 02 if a field is of kind 7.
+/// The format is 02 if a field is of kind 7. A row may end with its {@linkplain RowVersions version}.
 ///
 /// A column without a field is NULL, or has the value that rows are given which were stored before
 /// it was added. Fields of unknown columns can be skipped; those of columns that are newer than
@@ -83,7 +83,7 @@ final class RowCodec {
   /// @param row all columns of the table
   /// @param stored which of them are stored
   /// @param before the value that it takes the place of; null if there is none
-  byte[] encode(@Nullable Object[] row, boolean[] stored, byte @Nullable [] before) {
+  byte[] encode(@Nullable Object[] row, boolean[] stored, byte @Nullable [] before, int version) {
     ByteSink out = new ByteSink();
     out.octet(FORMAT);
     int last = 0;
@@ -92,16 +92,14 @@ final class RowCodec {
         last = field(ordinal, row[ordinal], last, out);
       }
     }
-    if (before != null) {
-      keepNewer(before, last, out);
-    }
+    RowVersions.append(version, before == null ? last : keepNewer(before, last, out), out);
     return out.toBytes();
   }
 
   /// Returns the {@link RowPatch} that sets columns.
   ///
   /// @param values by ordinal
-  byte[] patch(Map<Integer, @Nullable Object> values) {
+  byte[] patch(Map<Integer, @Nullable Object> values, int version) {
     ByteSink out = new ByteSink();
     out.octet(FORMAT);
     int last = 0;
@@ -114,6 +112,7 @@ final class RowCodec {
         last = id;
       }
     }
+RowVersions.append(version, last, out);
     return out.toBytes();
   }
 
@@ -168,12 +167,13 @@ final class RowCodec {
     return new ComputedPatch.Input(columns.get(ordinal).id(), types[ordinal], missing[ordinal]);
   }
 
-  private void keepNewer(byte[] before, int last, ByteSink out) {
+  /// @return the id of the last field that was written
+private long keepNewer(byte[] before, int last, ByteSink out) {
     long written = last;
     for (StoredFields field = new StoredFields(before);
         field.id() != StoredFields.END;
         field.next()) {
-      if (field.id() >= nextColumn) {
+      if (field.id() >= nextColumn && field.id() != RowVersions.FIELD) {
         if (field.kind() == APART) {
           // Its name depends on the row's key, which may be another by now.
           throw CatalogStore.changedMeanwhile();
@@ -181,6 +181,7 @@ final class RowCodec {
         written = field.copyTo(out, written);
       }
     }
+return written;
   }
 
   /// Returns the ordinal of a column; -1 if this version of the table has none of that id.

@@ -106,7 +106,7 @@ final class TableWriter {
         byte[] key = ofIndex.keys().get(row);
         if (key != null) {
           EntryLayout index = ofIndex.entries().layout();
-          index.apart().write(key, index.value(rows.row(row), null), null, false, writes);
+          index.apart().write(key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
         }
       }
     }
@@ -216,7 +216,7 @@ final class TableWriter {
       }
       EntryLayout index = now.entries().layout();
       byte[] stored = primary ? stored(before, row) : null;
-      byte[] value = index.value(after.row(row), stored);
+      byte[] value = index.value(after.row(row), stored, writes.rowVersion());
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
       if (primary) {
         index
@@ -246,7 +246,7 @@ final class TableWriter {
     inverted.forEach(index -> index.delete(rows, writes));
   }
 
-  private static byte[] stored(Batch rows, int row) {
+  static byte[] stored(Batch rows, int row) {
     return ((Bytes) Objects.requireNonNull(rows.columns().getLast().get(row))).array();
   }
 

@@ -68,7 +68,7 @@ final class UpdatePushdown {
 
   /// Returns the patch of an update that sets only {@linkplain NamedRow#looseColumns loose
   /// columns}; null if the router has to read the row.
-  byte @Nullable [] patch(BoundChange.Update update) {
+  byte @Nullable [] patch(BoundChange.Update update, int rowVersion) {
     Map<Integer, @Nullable Object> constants = new HashMap<>();
     try {
       if (!addAssignments(update.assignments(), constants)
@@ -79,7 +79,7 @@ final class UpdatePushdown {
     } catch (SqlError onlyIfThereIsARow) {
       return null;
     }
-    byte[] patch = layout.rows().codec().patch(constants);
+    byte[] patch = layout.rows().codec().patch(constants, rowVersion);
     if (!assignments.isEmpty() || !checks.isEmpty() || !returned.isEmpty()) {
       List<Integer> ids = returned.stream().map(ordinal -> columns.get(ordinal).id()).toList();
       patch =

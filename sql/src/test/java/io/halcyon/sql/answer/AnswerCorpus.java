@@ -103,6 +103,7 @@ public final class AnswerCorpus {
           "composite",
           "rows",
           "row-uses",
+          "row-versions",
           "arrays",
           "volatility",
           "dumps",
