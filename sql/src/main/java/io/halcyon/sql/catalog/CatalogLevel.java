@@ -35,6 +35,7 @@ public final class CatalogLevel {
   private static final int FORGONE = 10;
 private static final int GRANT_OPTIONS = 14;
 private static final int AGGREGATES = 14;
+private static final int BUILT_IN_TRIGGERS = 14;
 
 /// From this level on transactions store a version with each row that they write.
 public static final int ROW_VERSIONS = 14;
@@ -125,7 +126,8 @@ public static final int ROW_VERSIONS = 14;
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
+      case TableDescriptor table when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) -> BUILT_IN_TRIGGERS;
+case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
 case RoleDescriptor role when !role.entries().isEmpty() || Lists.any(role.defaults(), each -> each.grantable() || each.revoked() || each.kind() == DefaultPrivilege.Kind.FUNCTIONS) -> GRANT_OPTIONS;

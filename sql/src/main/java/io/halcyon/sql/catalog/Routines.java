@@ -85,7 +85,8 @@ public final class Routines {
   ///
   /// @throws SqlError 42883 if there is none
   public Routine of(int id) {
-    if (!(catalog.find(id) instanceof FunctionDescriptor function)) {
+    Descriptor found = BuiltInTriggers.has(id) ? BuiltInTriggers.of(id) : catalog.find(id);
+if (!(found instanceof FunctionDescriptor function)) {
       throw new SqlError(
           SqlState.UNDEFINED_FUNCTION, "function with OID %d does not exist".formatted(id));
     }

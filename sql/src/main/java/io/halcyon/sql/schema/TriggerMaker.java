@@ -10,6 +10,7 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -57,7 +58,7 @@ record TriggerMaker(Schema schema) {
         new TriggerDescriptor(
             old == null ? schema.newId() : old.id(),
             create.name(),
-            function(create.function()).id(),
+            function(create, events).id(),
             create.timing().equals("BEFORE"),
             create.forEachRow(),
             events,
@@ -153,6 +154,21 @@ record TriggerMaker(Schema schema) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED, "TRUNCATE FOR EACH ROW triggers are not supported");
     }
+  }
+
+  private FunctionDescriptor function(RoutineStatement.CreateTrigger create, Set<Event> events) {
+    List<String> name = create.function().parts();
+    FunctionDescriptor builtIn = BuiltInTriggers.named(name);
+    if (builtIn == null || !schema.view().madeFunctions(name).isEmpty()) {
+      return function(create.function());
+    }
+    if (!create.timing().equals("BEFORE") || !create.forEachRow() || events.contains(Event.DELETE)) {
+      throw wrong(builtIn.name() + " must be fired BEFORE INSERT or UPDATE, FOR EACH ROW");
+    }
+    if (create.arguments().size() < 3) {
+      throw wrong(builtIn.name() + " needs a tsvector column, a configuration and text columns");
+    }
+    return builtIn;
   }
 
   private FunctionDescriptor function(QualifiedName name) {

@@ -116,6 +116,11 @@ public enum Configuration {
 
   /// Returns that of several texts, between which no phrase is found.
   public TsVector vector(List<String> texts) {
+return vector(texts, 1);
+}
+
+/// @param gap how many positions are left out between two texts
+public TsVector vector(List<String> texts, int gap) {
     TsVector.Builder vector = new TsVector.Builder();
     int passed = 0;
     for (String text : texts) {
@@ -125,7 +130,7 @@ public enum Configuration {
               text,
               (lexeme, position) ->
                   vector.add(lexeme, List.of(new TsVector.Place(before + position, 0))));
-      passed = Math.min(TsVector.POSITION_MAX, passed + words + (words > 0 ? 1 : 0));
+      passed = Math.min(TsVector.POSITION_MAX, passed + words + (words > 0 ? gap : 0));
     }
     return vector.build();
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
@@ -47,7 +48,7 @@ SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
   private static boolean works(Function function) {
     return function.isAggregate()
         || function.kind() == Function.Kind.WINDOW
-        || Kernels.has(function);
+        || Kernels.has(function) || BuiltInTriggers.has(function.id());
   }
 
   private static void functions(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

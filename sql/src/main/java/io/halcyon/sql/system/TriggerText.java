@@ -1,6 +1,7 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
@@ -55,7 +56,7 @@ record TriggerText(Relation table, TriggerDescriptor trigger) {
         .map(word -> "'" + word.replace("'", "''") + "'")
         .collect(
             Collectors.joining(
-                ", ", "EXECUTE FUNCTION " + new FunctionText(function, reader).name() + "(", ")"));
+                ", ", "EXECUTE FUNCTION " + (BuiltInTriggers.has(function.id()) ? function.name() : new FunctionText(function, reader).name()) + "(", ")"));
   }
 
   /// Returns the statement that would make it.

@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routines;
@@ -206,7 +207,7 @@ public final class Triggers {
   private Done before(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
-        Lists.filter(of(table, event, assigned, true), TriggerDescriptor::before);
+        Lists.filter(of(table, event, assigned, true), each -> each.before() && (event != Event.UPDATE || !BuiltInTriggers.has(each.function()) || new TsVectorTrigger(table, each).readsAny(assigned)));
     if (triggers.isEmpty()) {
       return new Done(null, rows);
     }
@@ -357,6 +358,9 @@ public final class Triggers {
     if (!holds(trigger, table, old, now)) {
       return given;
     }
+if (BuiltInTriggers.has(trigger.function())) {
+return new TsVectorTrigger(table, trigger).apply(given);
+}
     if (!(call(firing(trigger, event, table, old, now)) instanceof Object[] returned)) {
       return null;
     }

@@ -109,6 +109,7 @@ public final class AnswerCorpus {
           "dumps",
           "sealed",
           "transitions",
+          "search-triggers",
           "search",
           "citext",
           "cursors",
