@@ -6,7 +6,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SettingValues;
-import java.time.ZoneId;
+import io.halcyon.sql.text.PosixZone;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -114,7 +114,7 @@ public record Job(
             }
           };
       return new SessionContext(
-          ZoneId.of(zone),
+          PosixZone.ofId(zone),
           micros,
           micros,
           dateOrder,

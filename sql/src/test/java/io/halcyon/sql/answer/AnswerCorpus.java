@@ -113,6 +113,7 @@ public final class AnswerCorpus {
           "search",
           "citext",
           "cursors",
+          "posix-zones",
           "settings",
           "unchecked",
           "introspection");
