@@ -65,7 +65,9 @@ public final class Repeatable {
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           true;
-      default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
+      case BoundExpression.Aggregate call when call.function().hasVolatileSteps() -> true;
+case BoundExpression.WindowCall call when call.function().hasVolatileSteps() -> true;
+default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
     };
   }
 }

@@ -68,6 +68,7 @@ public final class UpdatableViews {
 
   private static Finding find(RelationDescriptor relation, Catalog names, SessionContext session) {
     BindContext context = new BindContext(names, session, List.of(), true);
+context.systemColumns = new SystemColumns(true);
     try {
       return new UpdatableViews(context, new QueryBinder(context), null).find(relation);
     } catch (SqlError e) {

@@ -104,6 +104,10 @@ public record Function(
     return isOfUsers() ? "" : name;
   }
 
+  public boolean hasVolatileSteps() {
+    return steps != null && (steps.transition.volatility == Volatility.VOLATILE || (steps.finish != null && steps.finish.volatility == Volatility.VOLATILE));
+  }
+
   public boolean isAggregate() {
     return switch (kind) {
       case AGGREGATE, ORDERED_SET_AGGREGATE, HYPOTHETICAL_SET_AGGREGATE -> true;

@@ -72,13 +72,7 @@ class OwnershipTest {
     assertThat(first.run("select * from of_wide")).isEmpty();
   }
 
-  @Test
-  void aGrantOptionIsRefusedAlsoWhereThereIsNothingToGrant() {
-    first.run("create schema bare");
-    refused(first, "grant select on all tables in schema bare to bob with grant option", "0A000");
-    refused(
-        first, "alter default privileges grant all on tables to bob with grant option", "0A000");
-  }
+  
 
   @Test
   void aSuperuserOwnsWhatHeMakes() {

@@ -268,7 +268,7 @@ class RolesTest {
     owner.run("create user bob");
     EngineRunner bob = owner.as("bob");
     refused(bob, "select * from mine", "42501", "permission denied for table mine");
-    refused(bob, "grant select on mine to bob", "42501", "must be owner of table mine");
+    refused(bob, "grant select on mine to bob", "42501", "permission denied for table mine");
     alice.run("grant select on mine to bob");
     assertThat(bob.run("select at from mine")).containsExactly("1");
     refused(

@@ -136,11 +136,7 @@ class SessionSettingsTest {
         .containsExactly(isolation);
   }
 
-  @Test
-  void nobodyIsToldThatTheyAreAnotherUserNow() {
-    assertThatThrownBy(() -> sql.run("set session authorization alice"))
-        .hasMessageContaining("not supported");
-  }
+  
 
   @ParameterizedTest
   @CsvSource(

@@ -1,0 +1,64 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Optimistic locking by `xmin`, between two routers.
+class RowVersionsTest {
+  private final InMemoryStorage storage = new InMemoryStorage();
+  private final SessionRunner one = new SessionRunner(storage);
+  private final SessionRunner other = new SessionRunner(storage);
+
+  @BeforeEach
+  void createTable() {
+    one.run("create table t (id int primary key, n int, body text)");
+  }
+
+  private List<String> save(String version) {
+    return one.run("update t set n = 5 where id = 1 and xmin = '" + version + "' returning xmin");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"update t set n = 1 where id = 1", "update t set n = n + 0 where id = 1", "update t set n = n", "update t set body = repeat('x', 2000000)", "insert into t values (1) on conflict (id) do update set n = 1", "delete from t; insert into t values (1, 1)", "truncate t; insert into t values (1, 1)"})
+  void anyWriteMakesAVersionStale(String write) {
+    String inserted = one.run("insert into t values (1, 1) returning xmin").getFirst();
+    assertThat(other.run("select xmin from t where id = 1")).containsExactly(inserted);
+    other.run(write);
+    assertThat(save(inserted)).isEmpty();
+
+    String current = one.run("select xmin from t").getFirst();
+    assertThat(save(current)).hasSize(1).doesNotContain(current).isEqualTo(other.run("select xmin from t"));
+  }
+
+  @Test
+  void longScansAndIndexScansHaveVersions() {
+    one.run("create index on t (n); insert into t values (0, 0)");
+    one.run("insert into t select g, g from generate_series(1, 3000) g");
+    one.run("analyze t");
+    String version = one.run("update t set body = '' where id % 1000 = 0 returning xmin").getFirst();
+    assertThat(one.run("select count(*) from t group by xmin order by 1")).containsExactly("4", "2997");
+    assertThat(one.run("select count(*) from t where xmin = " + version)).containsExactly("4");
+    assertThat(one.run("select xmin from t where n = 2000")).containsExactly(version);
+    assertThat(one.run("select xmin from t order by -n limit 1")).containsExactly(version);
+    assertThat(one.run("select count(*) from t a join t b using (id) where a.xmin = b.xmin")).containsExactly("3001");
+  }
+
+  @Test
+  void noVersionIsStoredBeforeTheUpgradeIsFinalized() {
+    storage.level = 13;
+    String upsert = "insert into t values (1) on conflict (id) do update set n = 1 returning xmax = 0";
+    assertThat(one.run(upsert)).containsExactly("t");
+    assertThat(one.run(upsert)).containsExactly("f");
+    one.run("update t set n = 2 where id = 1");
+    assertThat(one.ask("select xmin from t").lines().getFirst()).startsWith("! 55000");
+
+    storage.level = 14;
+    assertThat(save("2")).hasSize(1);
+    assertThat(save("2")).isEmpty();
+  }
+}
