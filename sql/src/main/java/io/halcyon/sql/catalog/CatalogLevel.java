@@ -40,6 +40,9 @@ private static final int BUILT_IN_TRIGGERS = 14;
 /// From this level on transactions store a version with each row that they write.
 public static final int ROW_VERSIONS = 14;
 
+/// From this level on a job may have a time zone that is given as a POSIX rule.
+public static final int POSIX_ZONES = 14;
+
 
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundChange;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Job;
@@ -18,6 +19,7 @@ import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.text.PosixZone;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Function;
@@ -428,7 +430,9 @@ final class StoredSession implements EngineSession {
     Schema.Changed changed =
         runner.change(context, implicit, () -> StorageNumbers.ofPosition(engine.storage()));
     RowWork work = changed.work();
-    if (alone && work != null && runner.isOnline(work)) {
+    // A router of an earlier release could not resume a job in such a zone.
+boolean resumable = !PosixZone.is(context.zone()) || engine.storage().level() >= CatalogLevel.POSIX_ZONES;
+if (alone && resumable && work != null && runner.isOnline(work)) {
       // The job has transactions of its own.
       transaction = null;
       now.end();

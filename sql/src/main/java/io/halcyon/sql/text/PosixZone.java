@@ -100,7 +100,11 @@ public final class PosixZone extends ZoneRulesProvider {
     return id.startsWith(PREFIX) ? TimeZones.find(new String(HexFormat.of().parseHex(id.substring(PREFIX.length())), StandardCharsets.US_ASCII)) : ZoneId.of(id);
   }
 
-  /// Returns what a zone's rule calls an offset; null if it has no such rule.
+  public static boolean is(ZoneId zone) {
+return zone.getId().startsWith(PREFIX);
+}
+
+/// Returns what a zone's rule calls an offset; null if it has no such rule.
   static @Nullable String abbreviation(ZoneId zone, int offsetSeconds) {
     PosixZone known = KNOWN.get(zone.getId());
     if (known == null) {
