@@ -37,7 +37,8 @@ public final class Roles {
           Map.of(),
           Set.of(),
           Map.of(),
-          Map.of(), Map.of(),
+          Map.of(),
+          Map.of(),
           null);
   private volatile CatalogSnapshot catalog = new CatalogSnapshot(0, List.of(alice));
   private volatile @Nullable HalcyonException broken;

@@ -72,10 +72,11 @@ public final class Aggregates {
   ///
   /// @throws SqlError if the aggregate is not implemented (0A000)
   public static Accumulator accumulator(Call call) {
-    if (call.function().steps() instanceof Function.Steps steps) {
-return new UserAggregate(call, steps);
-}
-String name = call.function().name();
+    Function.Steps steps = call.function().steps();
+    if (steps != null) {
+      return new UserAggregate(call, steps);
+    }
+    String name = call.function().name();
     @Nullable Accumulator found = numeric(name, call);
     if (found == null) {
       found = folded(name, call);

@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a user-defined aggregate: one value, which its transition function replaces for each
-/// row (PostgreSQL's manual, `CREATE AGGREGATE`). States cannot be merged.
+/// The state of a user-defined aggregate: one value, which its transition function replaces for
+/// each row (PostgreSQL's manual, `CREATE AGGREGATE`). States cannot be merged.
 final class UserAggregate implements Accumulator {
   private final Aggregates.Call call;
   private final Function.Steps steps;
@@ -57,7 +57,10 @@ final class UserAggregate implements Accumulator {
   /// The transition function may have been made strict after the aggregate was created.
   private @Nullable Object first(@Nullable Object[] arguments) {
     if (arguments.length == 0 || !Casts.isBinaryCoercible(types.get(1), types.getFirst())) {
-      throw new SqlError(SqlState.INVALID_FUNCTION_DEFINITION, "aggregate %s needs to have compatible input type and transition type".formatted(call.function().name()));
+      throw new SqlError(
+          SqlState.INVALID_FUNCTION_DEFINITION,
+          "aggregate %s needs to have compatible input type and transition type"
+              .formatted(call.function().name()));
     }
     return arguments[0];
   }
@@ -92,6 +95,8 @@ final class UserAggregate implements Accumulator {
       return state;
     }
     int count = finish.arguments().size();
-    return apply(Kernels.of(finish, new CallTypes(types.subList(0, count), call.result(), false)), new @Nullable Object[count - 1]);
+    return apply(
+        Kernels.of(finish, new CallTypes(types.subList(0, count), call.result(), false)),
+        new @Nullable Object[count - 1]);
   }
 }

@@ -25,7 +25,13 @@ public sealed interface RoutineStatement extends Statement {
   /// `CREATE AGGREGATE`.
   ///
   /// @param parameters null in the old syntax, which has the option `basetype`
-  record CreateAggregate(Position at, boolean orReplace, QualifiedName name, @Nullable List<FunctionParameter> parameters, List<Option> options) implements RoutineStatement {}
+  record CreateAggregate(
+      Position at,
+      boolean orReplace,
+      QualifiedName name,
+      @Nullable List<FunctionParameter> parameters,
+      List<Option> options)
+      implements RoutineStatement {}
 
   /// A body written in SQL itself.
   sealed interface Body {}

@@ -29,7 +29,7 @@ final class BindContext {
   // The id of the view whose query is being bound; 0 for none.
   long view;
   SystemColumns systemColumns = new SystemColumns(false);
-// Is told what calls and operators mean; null if nobody asks.
+  // Is told what calls and operators mean; null if nobody asks.
   @Nullable Resolutions resolutions;
 
   /// For what changes no rows.

@@ -210,9 +210,9 @@ final class CallBinder {
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     Choice choice = best(kind, name, given, at, call);
     context.resolved(choice.function(), at);
-if (choice.function().steps() != null) {
-catalog.aggregated(choice.function());
-}
+    if (choice.function().steps() != null) {
+      catalog.aggregated(choice.function());
+    }
     if (context.view == 0 && choice.function().isOfUsers()) {
       catalog.chosen(choice.function(), name.at());
     }

@@ -53,12 +53,12 @@ public final class ChangeBinder {
       SessionContext session,
       List<SqlType> declared) {
     return SystemColumns.asNeeded(system -> {
-BindContext context = new BindContext(catalog, session, declared, false, targets);
-context.systemColumns = system;
-    BoundChange change =
-        new ChangeBinder(context, new QueryBinder(context), targets).change(statement);
-    return new Bound(change, List.copyOf(context.changed), context.parameters.decided());
-});
+      BindContext context = new BindContext(catalog, session, declared, false, targets);
+      context.systemColumns = system;
+      BoundChange change =
+          new ChangeBinder(context, new QueryBinder(context), targets).change(statement);
+      return new Bound(change, List.copyOf(context.changed), context.parameters.decided());
+    });
   }
 
   BoundChange change(DataStatement statement) {

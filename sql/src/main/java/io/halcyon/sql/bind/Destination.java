@@ -24,12 +24,13 @@ record Destination(
     RelationDescriptor named,
     RelationDescriptor table,
     @Nullable List<BoundExpression> columns,
-    List<View> views, Catalog catalog) {
-/// @param columns over the table's
-
+    List<View> views,
+    Catalog catalog) {
+  /// @param columns over the table's
   /// @param condition over the table's columns; null if it has all rows
   record View(
-      RelationDescriptor relation, List<BoundExpression> columns,
+      RelationDescriptor relation,
+      List<BoundExpression> columns,
       @Nullable BoundExpression condition,
       boolean barrier,
       CheckOption check) {}
@@ -41,7 +42,11 @@ record Destination(
   /// Returns a view of this.
   Destination under(View view) {
     return new Destination(
-        view.relation(), table, view.columns(), Stream.concat(Stream.of(view), views.stream()).toList(), catalog);
+        view.relation(),
+        table,
+        view.columns(),
+        Stream.concat(Stream.of(view), views.stream()).toList(),
+        catalog);
   }
 
   /// Returns the id of the view that names the table; 0 if the statement does.
@@ -61,9 +66,9 @@ record Destination(
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }
     if (columns == null && rows.columns().size() > table.columns().size()) {
-scope.storedValuesAt(table.columns().size());
-}
-scope.typeRows(named.row());
+      scope.storedValuesAt(table.columns().size());
+    }
+    scope.typeRows(named.row());
     scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));
   }
 
@@ -73,12 +78,15 @@ scope.typeRows(named.row());
     if (views.isEmpty()) {
       return;
     }
-    List<Integer> ordinals = Lists.map(places, place -> ordinal(place, command == Command.INSERT ? "insert into" : "update"));
+    List<Integer> ordinals =
+        Lists.map(
+            places, place -> ordinal(place, command == Command.INSERT ? "insert into" : "update"));
     for (int i = 1; i < views.size(); i++) {
       View view = views.get(i);
       ColumnUse use = catalog.columnUse(view.relation(), views.get(i - 1).relation().id(), command);
       for (int place = 0; place < view.columns().size(); place++) {
-        if (view.columns().get(place) instanceof BoundExpression.Column column && ordinals.contains(column.index())) {
+        if (view.columns().get(place) instanceof BoundExpression.Column column
+            && ordinals.contains(column.index())) {
           use.add(place);
         }
       }

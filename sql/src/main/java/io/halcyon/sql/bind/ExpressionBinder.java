@@ -361,7 +361,11 @@ final class ExpressionBinder {
       return variable;
     }
     // Last, since tables and functions may have columns and variables of these names.
-    if (!reference.star() && SystemColumns.has(parts.getLast()) && scope.systemColumn(parts, context.systemColumns, at) instanceof BoundExpression system) {
+    BoundExpression system =
+        !reference.star() && SystemColumns.has(parts.getLast())
+            ? scope.systemColumn(parts, context.systemColumns, at)
+            : null;
+    if (system != null) {
       return system;
     }
     if (parts.size() == 1) {

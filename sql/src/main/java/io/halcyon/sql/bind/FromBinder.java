@@ -177,9 +177,9 @@ final class FromBinder {
         }
         scope.add(known, null, named(common.columns(), relation.alias(), known));
         if (common instanceof BoundQuery.Working working) {
-scope.limitStar(working.declared());
-}
-return common;
+          scope.limitStar(working.declared());
+        }
+        return common;
       }
     }
     @Nullable RelationDescriptor found =
@@ -193,16 +193,16 @@ return common;
           relation.at());
     }
     RelationDescriptor scanned = context.systemColumns.scanned(found);
-List<OutputColumn> columns = scanned.outputs();
+    List<OutputColumn> columns = scanned.outputs();
     context.expansion.make(1 + columns.size(), relation.at());
     List<OutputColumn> named = named(columns, relation.alias(), known);
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     scope.typeRows(found.row());
-if (columns.size() > found.columns().size()) {
-scope.storedValuesAt(found.columns().size());
-}
-scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
+    if (columns.size() > found.columns().size()) {
+      scope.storedValuesAt(found.columns().size());
+    }
+    scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);

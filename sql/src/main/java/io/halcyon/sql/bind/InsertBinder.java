@@ -44,7 +44,7 @@ final class InsertBinder {
           insert.columns().get(source.columns().size()).at());
     }
     List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
-aim.named().reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
+    aim.named().reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
     if (isPlain(insert.source())
         && !InsertedParts.areIn(insert)
         && source instanceof BoundQuery.Rows one
@@ -210,7 +210,7 @@ aim.named().reportWrites(Command.INSERT, ordinals.places().subList(0, source.col
           insert.columns().get(given.size()).at());
     }
     aim.named().reportWrites(Command.INSERT, named.places().subList(0, given.size()));
-ExpressionBinder expressions = changes.expressions(scope, Clause.VALUES);
+    ExpressionBinder expressions = changes.expressions(scope, Clause.VALUES);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
     List<@Nullable BoundExpression> values = new ArrayList<>();
     for (int ordinal = 0; ordinal < target.relation().columns().size(); ordinal++) {

@@ -91,8 +91,6 @@ record JoinBinder(
     return ((BoundQuery.Filter) BoundTrees.withoutRowAround(carrier)).condition();
   }
 
-  
-
   private @Nullable BoundExpression using(
       Kind kind, List<Scope.Named> left, List<Scope.Named> right) {
     List<String> names =

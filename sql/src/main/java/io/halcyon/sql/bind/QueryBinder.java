@@ -53,15 +53,15 @@ public final class QueryBinder {
       SessionContext session,
       BiConsumer<String, BoundExpression.Constant> literals) {
     return SystemColumns.asNeeded(system -> {
-BindContext context = new BindContext(catalog, session, List.of(), true);
-context.systemColumns = system;
-    context.coercion.onLiteral((written, meant) -> {
-      if (context.view == 0) {
-        literals.accept(written, meant);
-      }
+      BindContext context = new BindContext(catalog, session, List.of(), true);
+      context.systemColumns = system;
+      context.coercion.onLiteral((written, meant) -> {
+        if (context.view == 0) {
+          literals.accept(written, meant);
+        }
+      });
+      return new QueryBinder(context).query(query, null);
     });
-    return new QueryBinder(context).query(query, null);
-});
   }
 
   /// Binds a query with parameters, and finds the types of those that are not declared.
@@ -76,11 +76,11 @@ context.systemColumns = system;
       SessionContext session,
       List<SqlType> declared) {
     return SystemColumns.asNeeded(system -> {
-BindContext context = new BindContext(catalog, session, declared, false, targets);
-context.systemColumns = system;
-    BoundQuery bound = new QueryBinder(context).query(query, null);
-    return new Bound(bound, List.copyOf(context.changed), context.parameters.decided());
-});
+      BindContext context = new BindContext(catalog, session, declared, false, targets);
+      context.systemColumns = system;
+      BoundQuery bound = new QueryBinder(context).query(query, null);
+      return new Bound(bound, List.copyOf(context.changed), context.parameters.decided());
+    });
   }
 
   /// Binds a query inside of another, or the outermost.

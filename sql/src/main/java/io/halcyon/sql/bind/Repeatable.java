@@ -66,8 +66,8 @@ public final class Repeatable {
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           true;
       case BoundExpression.Aggregate call when call.function().hasVolatileSteps() -> true;
-case BoundExpression.WindowCall call when call.function().hasVolatileSteps() -> true;
-default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
+      case BoundExpression.WindowCall call when call.function().hasVolatileSteps() -> true;
+      default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
     };
   }
 }

@@ -29,7 +29,7 @@ public final class Resolutions {
   static Resolutions of(BindContext context, Supplier<?> binding) {
     Resolutions found = new Resolutions();
     context.resolutions = found;
-context.systemColumns = new SystemColumns(true);
+    context.systemColumns = new SystemColumns(true);
     try {
       var _ = binding.get();
     } catch (SqlError meansNothingToThisReader) {

@@ -51,8 +51,9 @@ public final class Scope {
       Shape shape,
       long table,
       @Nullable List<BoundExpression> computed,
-      @Nullable WholeRow row, Traits traits) {
- Source(
+      @Nullable WholeRow row,
+      Traits traits) {
+    Source(
         String name,
         @Nullable String schema,
         List<OutputColumn> columns,
@@ -64,7 +65,8 @@ public final class Scope {
     }
 
     Source optional() {
-      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row, traits);
+      return new Source(
+          name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row, traits);
     }
 
     Source shifted(int offset) {
@@ -75,8 +77,8 @@ public final class Scope {
   /// What is said of an item after it has been added; its copies in other scopes share it.
   private static final class Traits {
     private ColumnUse reads = ColumnUse.UNCHECKED;
-private int storedAt = -1;
-private int starWidth = Integer.MAX_VALUE;
+    private int storedAt = -1;
+    private int starWidth = Integer.MAX_VALUE;
   }
 
   /// What the name of a `FROM` item means as a value.
@@ -94,7 +96,8 @@ private int starWidth = Integer.MAX_VALUE;
   /// @param source the item it is of; empty for a merged column
   /// @param onRead reports that the column is used
   /// @param inStar false if it can only be named
-public record Named(String name, BoundExpression expression, String source, Runnable onRead, boolean inStar) {
+  public record Named(
+      String name, BoundExpression expression, String source, Runnable onRead, boolean inStar) {
     public Named(String name, BoundExpression expression, String source) {
       this(name, expression, source, () -> {}, true);
     }
@@ -189,7 +192,9 @@ public record Named(String name, BoundExpression expression, String source, Runn
             last.first(),
             last.shape(),
             last.table(),
-            last.computed(), row, last.traits()));
+            last.computed(),
+            row,
+            last.traits()));
   }
 
   /// Has the uses of the columns of the item added last reported.
@@ -214,7 +219,8 @@ public record Named(String name, BoundExpression expression, String source, Runn
   /// Has the uses of the item added last reported as uses of the columns that it renames.
   private void forwardReads(List<Named> columns) {
     List<Named> all = List.copyOf(columns);
-    reportReads(place -> (place < 0 ? all : List.of(all.get(place))).forEach(each -> each.onRead().run()));
+    reportReads(
+        place -> (place < 0 ? all : List.of(all.get(place))).forEach(each -> each.onRead().run()));
   }
 
   /// Returns the name of the item added last.
@@ -242,7 +248,8 @@ public record Named(String name, BoundExpression expression, String source, Runn
             last.shape(),
             last.table(),
             computed,
-            last.row(), last.traits()));
+            last.row(),
+            last.traits()));
     width++;
   }
 
@@ -270,7 +277,12 @@ public record Named(String name, BoundExpression expression, String source, Runn
   }
 
   private static Named column(Source source, int place, Position at) {
-    return new Named(source.columns().get(place).name(), reference(source, place, 0, at), source.name(), () -> source.traits().reads.add(place), place < source.traits().starWidth);
+    return new Named(
+        source.columns().get(place).name(),
+        reference(source, place, 0, at),
+        source.name(),
+        () -> source.traits().reads.add(place),
+        place < source.traits().starWidth);
   }
 
   /// Tables without aliases may have one name if their schemas tell them apart.
@@ -291,8 +303,7 @@ public record Named(String name, BoundExpression expression, String source, Runn
       sources.add(source.shifted(width));
     }
     for (Named named : join.shown) {
-      shown.add(
-          named.as(BoundTrees.shift(named.expression(), width)));
+      shown.add(named.as(BoundTrees.shift(named.expression(), width)));
     }
     width += join.width;
   }
@@ -312,7 +323,7 @@ public record Named(String name, BoundExpression expression, String source, Runn
         Lists.map(join.shown, Named::expression),
         join.width);
     forwardReads(join.shown);
-join.sources.forEach(source -> hide(source.name()));
+    join.sources.forEach(source -> hide(source.name()));
   }
 
   /// Gives all its columns a further name to be qualified by.
@@ -326,14 +337,8 @@ join.sources.forEach(source -> hide(source.name()));
     List<Named> merged = shown.subList(0, count);
     sources.add(
         new Source(
-            name,
-            null,
-            columnsOf(merged),
-            0,
-            Shape.ROW,
-            0,
-            Lists.map(merged, Named::expression)));
-forwardReads(merged);
+            name, null, columnsOf(merged), 0, Shape.ROW, 0, Lists.map(merged, Named::expression)));
+    forwardReads(merged);
   }
 
   private static List<OutputColumn> columnsOf(List<Named> columns) {
@@ -348,8 +353,8 @@ forwardReads(merged);
   /// @param at where it is shown: those that are merged come first, in their order
   void merge(int at, Named left, Named right, BoundExpression expression) {
     left.onRead().run();
-right.onRead().run();
-shown.remove(left);
+    right.onRead().run();
+    shown.remove(left);
     shown.remove(right);
     shown.add(at, new Named(left.name(), expression, ""));
   }
@@ -432,27 +437,40 @@ shown.remove(left);
     }
     Source source = tables.getFirst();
     requireReferable(source.name(), at);
-source.traits().reads.add(ColumnUse.SYSTEM);
+    source.traits().reads.add(ColumnUse.SYSTEM);
     return BoundTrees.raise(
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
 
-  /// Returns one of the {@link SystemColumns} of the nearest table that a name fits; null if none does.
+  /// Returns one of the {@link SystemColumns} of the nearest table that a name fits; null if none
+  /// does.
   @Nullable BoundExpression systemColumn(List<String> parts, SystemColumns columns, Position at) {
-    List<Source> tables = concealed ? List.of() : Lists.filter(sources, each -> each.table() != 0 && (parts.size() == 1 || qualifies(each, parts)));
+    List<Source> tables =
+        concealed
+            ? List.of()
+            : Lists.filter(
+                sources,
+                each -> each.table() != 0 && (parts.size() == 1 || qualifies(each, parts)));
     if (tables.size() > 1) {
       throw ambiguous(parts.getLast(), at);
     }
     if (tables.isEmpty()) {
       boolean hides = !concealed && parts.size() == 2 && has(parts.getFirst());
-      BoundExpression around = outer == null || hides ? null : outer.systemColumn(parts, columns, at);
+      BoundExpression around =
+          outer == null || hides ? null : outer.systemColumn(parts, columns, at);
       return around == null ? null : BoundTrees.raise(around, 1);
     }
     Source table = tables.getFirst();
-    requireReferable(table.name(), at);
-    table.traits().reads.add(ColumnUse.SYSTEM);
+
     int place = table.traits().storedAt;
-    return columns.read(parts.getLast(), place < 0 ? null : new BoundExpression.Column(at, Types.BYTEA, -1, 0, table.first() + place, table.name(), "*"), at);
+    return columns.read(
+        parts.getLast(),
+        Objects.requireNonNull(tableOid(parts, 0, at)),
+        place < 0
+            ? null
+            : new BoundExpression.Column(
+                at, Types.BYTEA, -1, 0, table.first() + place, table.name(), "*"),
+        at);
   }
 
   private @Nullable BoundExpression findBare(String name, int levels, Position at) {
@@ -465,7 +483,7 @@ source.traits().reads.add(ColumnUse.SYSTEM);
         throw ambiguous(name, at);
       }
       requireReferable(named.source(), at);
-named.onRead().run();
+      named.onRead().run();
       found = BoundTrees.raise(BoundTrees.placed(named.expression(), at), levels);
     }
     return found;
@@ -484,7 +502,7 @@ named.onRead().run();
           throw ambiguous(name, at);
         }
         source.traits().reads.add(i);
-found = reference(source, i, levels, at);
+        found = reference(source, i, levels, at);
       }
     }
     return found;
@@ -546,7 +564,7 @@ found = reference(source, i, levels, at);
       Source source = scope.item(List.of(name), at);
       if (source != null) {
         source.traits().reads.add(ColumnUse.WHOLE_ROW);
-return BoundTrees.raise(row(source, at), levels);
+        return BoundTrees.raise(row(source, at), levels);
       }
       levels++;
     }
@@ -612,7 +630,7 @@ return BoundTrees.raise(row(source, at), levels);
 
   private static List<Named> read(List<Named> columns) {
     columns.forEach(each -> each.onRead().run());
-return Lists.filter(columns, Named::inStar);
+    return Lists.filter(columns, Named::inStar);
   }
 
   /// Returns all columns of all items, or of the named one; null if there is none of that name.
@@ -623,7 +641,11 @@ return Lists.filter(columns, Named::inStar);
     String name = parts.getLast();
     Source source = item(parts, at);
     if (source != null) {
-      return read(IntStream.range(0, source.columns().size()).filter(i -> !source.columns().get(i).name().isEmpty()).mapToObj(i -> column(source, i, at)).toList());
+      return read(
+          IntStream.range(0, source.columns().size())
+              .filter(i -> !source.columns().get(i).name().isEmpty())
+              .mapToObj(i -> column(source, i, at))
+              .toList());
     }
     List<Named> around = outer == null ? null : outer.star(parts, at);
     return around == null

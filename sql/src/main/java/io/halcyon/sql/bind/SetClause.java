@@ -61,7 +61,13 @@ final class SetClause {
       }
     }
     requireOnce(assignments);
-aim.named().reportWrites(Command.UPDATE, assignments.stream().flatMap(each -> each.targets().stream()).map(aim.named()::place).toList());
+    aim.named()
+        .reportWrites(
+            Command.UPDATE,
+            assignments.stream()
+                .flatMap(each -> each.targets().stream())
+                .map(aim.named()::place)
+                .toList());
     return bound;
   }
 

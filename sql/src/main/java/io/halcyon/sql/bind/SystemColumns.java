@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// names one is bound a second time, with the stored values. Serves one binding.
 final class SystemColumns {
   private static final Set<String> REFUSED = Set.of("ctid", "cmin", "cmax");
-  private static final Map<String, Function> VERSIONS = Map.of("xmin", reader("xmin"), "xmax", reader("xmax"));
+  private static final Map<String, Function> VERSIONS =
+      Map.of("xmin", reader("xmin"), "xmax", reader("xmax"));
 
   private final boolean available;
   private boolean missed;
@@ -25,7 +26,8 @@ final class SystemColumns {
   }
 
   private static Function reader(String name) {
-    return Function.internal(name, "row_" + name, true, Function.Volatility.STABLE, List.of(Types.BYTEA));
+    return Function.internal(
+        name, "row_" + name, true, Function.Volatility.STABLE, List.of(Types.OID, Types.BYTEA));
   }
 
   /// Binds a statement, again if it turns out to need the stored values.
@@ -47,21 +49,25 @@ final class SystemColumns {
 
   /// Returns a relation as it is scanned.
   RelationDescriptor scanned(RelationDescriptor relation) {
-    return available && relation.definition() == null && !relation.kind().computed() ? relation.withStoredValues() : relation;
+    return available && relation.definition() == null && !relation.kind().computed()
+        ? relation.withStoredValues()
+        : relation;
   }
 
   /// Returns the value of a system column.
   ///
   /// @param stored the row's stored value; null if it is not at hand
-  BoundExpression read(String name, @Nullable BoundExpression stored, Position at) {
+  BoundExpression read(
+      String name, BoundExpression tableOid, @Nullable BoundExpression stored, Position at) {
     Function reader = VERSIONS.get(name);
     if (reader == null) {
-      throw SqlError.unsupported("system column \"%s\"".formatted(name), at).withHint("Identify a row by its primary key, and its version by xmin.");
+      throw SqlError.unsupported("system column \"%s\"".formatted(name), at)
+          .withHint("Identify a row by its primary key, and its version by xmin.");
     }
     if (stored == null) {
       missed = true;
       throw SqlError.unsupported("system column \"%s\" in this position".formatted(name), at);
     }
-    return new BoundExpression.Call(at, reader, Types.XID, -1, List.of(stored), false);
+    return new BoundExpression.Call(at, reader, Types.XID, -1, List.of(tableOid, stored), false);
   }
 }

@@ -68,7 +68,7 @@ public final class UpdatableViews {
 
   private static Finding find(RelationDescriptor relation, Catalog names, SessionContext session) {
     BindContext context = new BindContext(names, session, List.of(), true);
-context.systemColumns = new SystemColumns(true);
+    context.systemColumns = new SystemColumns(true);
     try {
       return new UpdatableViews(context, new QueryBinder(context), null).find(relation);
     } catch (SqlError e) {
@@ -156,7 +156,7 @@ context.systemColumns = new SystemColumns(true);
     List<BoundExpression> computed =
         below instanceof Found(Destination found) ? found.columns() : null;
     Scope scope = scope(from, base, computed);
-scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
+    scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     SelectBinder.Parts parts =
         new SelectBinder(context, queries, scope, select).parts(query, select);
     parts.columns().forEach(context.expansion::copied);
@@ -169,7 +169,8 @@ scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     }
     Destination.View own =
         new Destination.View(
-            view, parts.columns().subList(0, view.columns().size()),
+            view,
+            parts.columns().subList(0, view.columns().size()),
             parts.condition(),
             context.catalog.isBarrier(view.id()),
             context.catalog.checkOption(view.id()));
@@ -185,7 +186,7 @@ scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     Scope scope = new Scope(null);
     if (computed == null) {
       scope.addTable(name, schema, columns, base.id());
-scope.storedValuesAt(columns.size());
+      scope.storedValuesAt(columns.size());
     } else {
       // Nothing comes behind it.
       scope.addComputed(name, schema, columns, computed, 0);

@@ -26,12 +26,13 @@ public final class UserCalls {
   }
 
   private static void note(BoundExpression expression, Set<Integer> ids) {
-    Function called = switch (expression) {
-      case BoundExpression.Call call -> call.function();
-      case BoundExpression.Aggregate call -> call.function();
-      case BoundExpression.WindowCall call -> call.function();
-      default -> null;
-    };
+    Function called =
+        switch (expression) {
+          case BoundExpression.Call call -> call.function();
+          case BoundExpression.Aggregate call -> call.function();
+          case BoundExpression.WindowCall call -> call.function();
+          default -> null;
+        };
     if (called != null && called.isOfUsers()) {
       ids.add(called.id());
     }

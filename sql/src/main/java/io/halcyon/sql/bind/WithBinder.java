@@ -107,7 +107,7 @@ final class WithBinder {
 
     private BoundQuery query() {
       Query query = (Query) table.statement();
-      
+
       Query.SetOperation terms = union;
       return terms == null
           ? queries.query(query, outer)
@@ -120,7 +120,8 @@ final class WithBinder {
       BoundQuery start = sets.side(terms.left());
       List<OutputColumn> first = Lists.map(named(start.columns(), table), WithBinder::decided);
       int declared = first.size();
-      SearchAndCycle added = SearchAndCycle.areIn(table) ? new SearchAndCycle(context, queries, table, first) : null;
+      SearchAndCycle added =
+          SearchAndCycle.areIn(table) ? new SearchAndCycle(context, queries, table, first) : null;
       if (added != null) {
         start = added.start(sets.typed(start, first));
         first = added.columns();
@@ -135,7 +136,8 @@ final class WithBinder {
       start = sets.typed(start, first);
       requireSame(table.name(), first, sets.common(terms, start, step), start);
       BoundQuery converted = sets.converted(step, first, query.at());
-      return new BoundQuery.Recursion(start, added == null ? converted : added.step(converted), terms.all(), last, first);
+      return new BoundQuery.Recursion(
+          start, added == null ? converted : added.step(converted), terms.all(), last, first);
     }
 
     @Override

@@ -19,8 +19,6 @@ public record AclEntry(int grantor, int column, Privilege privilege, boolean gra
     return new AclEntry(OWNER, WHOLE, privilege, false);
   }
 
-  
-
   /// Returns whether it gives a privilege on a column, or on the {@link #WHOLE} object.
   public boolean covers(Privilege wanted, int wantedColumn) {
     return privilege == wanted && (column == WHOLE || column == wantedColumn);

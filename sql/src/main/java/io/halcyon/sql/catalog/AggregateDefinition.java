@@ -9,4 +9,5 @@ import org.jspecify.annotations.Nullable;
 /// @param finishExtra whether that one also takes a NULL for each argument
 /// @param stateType OID
 /// @param initial the first state, as text; null for NULL
-public record AggregateDefinition(int transition, int finish, boolean finishExtra, int stateType, @Nullable String initial) {}
+public record AggregateDefinition(
+    int transition, int finish, boolean finishExtra, int stateType, @Nullable String initial) {}

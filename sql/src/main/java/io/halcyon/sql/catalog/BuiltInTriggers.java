@@ -13,12 +13,35 @@ public final class BuiltInTriggers {
   public static final int TSVECTOR_UPDATE = 3752;
   public static final int TSVECTOR_UPDATE_COLUMN = 3753;
 
-  private static final List<FunctionDescriptor> ALL = List.of(function(TSVECTOR_UPDATE, "tsvector_update_trigger"), function(TSVECTOR_UPDATE_COLUMN, "tsvector_update_trigger_column"));
+  private static final List<FunctionDescriptor> ALL =
+      List.of(
+          function(TSVECTOR_UPDATE, "tsvector_update_trigger"),
+          function(TSVECTOR_UPDATE_COLUMN, "tsvector_update_trigger_column"));
 
   private BuiltInTriggers() {}
 
   private static FunctionDescriptor function(int id, String name) {
-    return new FunctionDescriptor(id, 0, name, List.of(), Types.TRIGGER.oid(), 0, false, FunctionDescriptor.Language.SQL, "", Function.Volatility.VOLATILE, false, Map.of(), FunctionDescriptor.Reach.NONE, Set.of(), null, false, false, false, false, null);
+    return new FunctionDescriptor(
+        id,
+        0,
+        name,
+        List.of(),
+        Types.TRIGGER.oid(),
+        0,
+        false,
+        FunctionDescriptor.Language.SQL,
+        "",
+        Function.Volatility.VOLATILE,
+        false,
+        Map.of(),
+        FunctionDescriptor.Reach.NONE,
+        Set.of(),
+        null,
+        false,
+        false,
+        false,
+        false,
+        null);
   }
 
   public static boolean has(int id) {
@@ -31,6 +54,10 @@ public final class BuiltInTriggers {
 
   /// Returns the one of a name; null if there is none.
   public static @Nullable FunctionDescriptor named(List<String> name) {
-    return ALL.stream().filter(each -> name.equals(List.of(each.name())) || name.equals(List.of("pg_catalog", each.name()))).findAny().orElse(null);
+    return ALL.stream()
+        .filter(each ->
+            name.equals(List.of(each.name())) || name.equals(List.of("pg_catalog", each.name())))
+        .findAny()
+        .orElse(null);
   }
 }

@@ -33,16 +33,15 @@ public final class CatalogLevel {
 
   private static final int LONG_CHAINS = 11;
   private static final int FORGONE = 10;
-private static final int GRANT_OPTIONS = 14;
-private static final int AGGREGATES = 14;
-private static final int BUILT_IN_TRIGGERS = 14;
+  private static final int GRANT_OPTIONS = 14;
+  private static final int AGGREGATES = 14;
+  private static final int BUILT_IN_TRIGGERS = 14;
 
-/// From this level on transactions store a version with each row that they write.
-public static final int ROW_VERSIONS = 14;
+  /// From this level on transactions store a version with each row that they write.
+  public static final int ROW_VERSIONS = 14;
 
-/// From this level on a job may have a time zone that is given as a POSIX rule.
-public static final int POSIX_ZONES = 14;
-
+  /// From this level on a job may have a time zone that is given as a POSIX rule.
+  public static final int POSIX_ZONES = 14;
 
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
@@ -129,13 +128,23 @@ public static final int POSIX_ZONES = 14;
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case TableDescriptor table when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) -> BUILT_IN_TRIGGERS;
-case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
+      case TableDescriptor table
+          when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
+          BUILT_IN_TRIGGERS;
+      case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
-case RoleDescriptor role when !role.entries().isEmpty() || Lists.any(role.defaults(), each -> each.grantable() || each.revoked() || each.kind() == DefaultPrivilege.Kind.FUNCTIONS) -> GRANT_OPTIONS;
+      case RoleDescriptor role
+          when !role.entries().isEmpty()
+              || Lists.any(
+                  role.defaults(),
+                  each ->
+                      each.grantable()
+                          || each.revoked()
+                          || each.kind() == DefaultPrivilege.Kind.FUNCTIONS) ->
+          GRANT_OPTIONS;
       case FunctionDescriptor function when function.aggregate() != null -> AGGREGATES;
-case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
+      case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
       case FunctionDescriptor function when function.overloads() -> OVERLOADS;
       case Descriptor _ when Lists.any(Dependencies.texts(object), Parser::hasLongChain) ->
           LONG_CHAINS;

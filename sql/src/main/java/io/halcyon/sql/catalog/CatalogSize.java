@@ -53,9 +53,9 @@ final class CatalogSize {
   static long of(@Nullable Descriptor object) {
     if (object instanceof RoleDescriptor role) {
       long grants = (long) role.owns().size() + role.privileges().size() + role.forgone().size();
-for (Set<AclEntry> entries : role.entries().values()) {
-grants += entries.size();
-}
+      for (Set<AclEntry> entries : role.entries().values()) {
+        grants += entries.size();
+      }
       return CatalogStore.format(role.withoutObjects()).length + GRANT_BYTES * grants;
     }
     return object == null ? 0 : CatalogStore.format(object).length;

@@ -11,14 +11,21 @@ import org.jspecify.annotations.Nullable;
 /// @param owner id of the role that makes them
 /// @param schema id of the one that they are made in; {@link #anywhereIn} a database for any of its
 /// @param revoked whether the role does not get it, though it would without any default privileges
-public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privilege, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean grantable, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked) {
+public record DefaultPrivilege(
+    int owner,
+    int schema,
+    Kind kind,
+    Privilege privilege,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean grantable,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked) {
   public DefaultPrivilege with(boolean isGrantable, boolean isRevoked) {
     return new DefaultPrivilege(owner, schema, kind, privilege, isGrantable, isRevoked);
   }
 
   /// Returns whether a role gets it unless it is {@link #revoked}.
   public boolean isBuiltInFor(int role, CatalogSnapshot catalog) {
-    return schema == anywhereIn(catalog) && (role == owner || (kind == Kind.FUNCTIONS && role == RoleDescriptor.PUBLIC.id()));
+    return schema == anywhereIn(catalog)
+        && (role == owner || (kind == Kind.FUNCTIONS && role == RoleDescriptor.PUBLIC.id()));
   }
 
   /// Returns what stands for all schemas of the database that a catalog is seen in.
@@ -67,7 +74,8 @@ public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privi
     return owner == madeBy
         && kind == Kind.of(object)
         && (schema == anywhereIn(catalog)
-            || (object instanceof Relation made && made.schema() == schema) || (object instanceof FunctionDescriptor function && function.schema() == schema));
+            || (object instanceof Relation made && made.schema() == schema)
+            || (object instanceof FunctionDescriptor function && function.schema() == schema));
   }
 
   /// Returns whether it means anything in a database: not when its schema has been dropped.

@@ -156,7 +156,7 @@ public final class Dependencies {
     if (object instanceof FunctionDescriptor function) {
       ids.add(function.schema());
       ids.addAll(function.relations());
-ids.addAll(function.supportFunctions());
+      ids.addAll(function.supportFunctions());
     }
     if (object instanceof TableDescriptor table) {
       for (Policy policy : table.security().policies()) {

@@ -43,7 +43,8 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean definer,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
     implements Descriptor {
   /// What a body is written in.
   public enum Language {
@@ -105,7 +106,11 @@ public record FunctionDescriptor(
 
   /// Returns the ids of the user-defined functions that an aggregate is made of.
   public List<Integer> supportFunctions() {
-    return aggregate == null ? List.of() : Lists.filter(List.of(aggregate.transition(), aggregate.finish()), each -> each >= CatalogSnapshot.FIRST_USER_ID);
+    return aggregate == null
+        ? List.of()
+        : Lists.filter(
+            List.of(aggregate.transition(), aggregate.finish()),
+            each -> each >= CatalogSnapshot.FIRST_USER_ID);
   }
 
   /// Returns the OID of an aggregate's state; of a function, that of its result.
@@ -135,7 +140,9 @@ public record FunctionDescriptor(
 
   /// Returns whether it takes or returns a type.
   public boolean has(OwnType type) {
-    return type.is(result) || type.is(stateType()) || parameters.stream().anyMatch(each -> type.is(each.type()));
+    return type.is(result)
+        || type.is(stateType())
+        || parameters.stream().anyMatch(each -> type.is(each.type()));
   }
 
   public FunctionDescriptor named(int newSchema, String newName) {
@@ -158,7 +165,8 @@ public record FunctionDescriptor(
         procedure,
         definer,
         restricted,
-        overloads, aggregate);
+        overloads,
+        aggregate);
   }
 
   public FunctionDescriptor with(
@@ -185,7 +193,8 @@ public record FunctionDescriptor(
         procedure,
         definer,
         restricted,
-        overloads, aggregate);
+        overloads,
+        aggregate);
   }
 
   public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
@@ -208,6 +217,7 @@ public record FunctionDescriptor(
         procedure,
         asDefiner,
         isRestricted,
-        overloads, aggregate);
+        overloads,
+        aggregate);
   }
 }

@@ -6,11 +6,16 @@ import java.util.Set;
 
 /// What one role has of one object; see {@link RoleDescriptor}.
 record Grant(
-    int role, int object, boolean owns, Set<Privilege> privileges, Set<Privilege> forgone, @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<AclEntry> entries) {
+    int role,
+    int object,
+    boolean owns,
+    Set<Privilege> privileges,
+    Set<Privilege> forgone,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<AclEntry> entries) {
   Grant {
     privileges = Set.copyOf(privileges);
     forgone = Set.copyOf(forgone);
-entries = entries == null ? Set.of() : Set.copyOf(entries);
+    entries = entries == null ? Set.of() : Set.copyOf(entries);
   }
 
   static Grant none(int role, int object) {
@@ -21,6 +26,7 @@ entries = entries == null ? Set.of() : Set.copyOf(entries);
   boolean includes(Grant other) {
     return (owns || !other.owns)
         && privileges.containsAll(other.privileges)
-        && entries.containsAll(other.entries) && other.forgone.containsAll(forgone);
+        && entries.containsAll(other.entries)
+        && other.forgone.containsAll(forgone);
   }
 }

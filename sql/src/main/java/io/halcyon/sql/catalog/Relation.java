@@ -92,7 +92,8 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
   default Map<Integer, String> numberedColumns() {
     Map<Integer, String> all = new TreeMap<>();
     if (this instanceof TableDescriptor table) {
-      Lists.filter(table.columns(), each -> !each.hidden()).forEach(each -> all.put(each.id(), each.name()));
+      Lists.filter(table.columns(), each -> !each.hidden())
+          .forEach(each -> all.put(each.id(), each.name()));
     } else if (this instanceof ViewDescriptor view) {
       view.columns().forEach(name -> all.put(all.size() + 1, name));
     }
@@ -108,7 +109,9 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
         return each.getKey();
       }
     }
-    throw new SqlError(SqlState.UNDEFINED_COLUMN, "column \"%s\" of relation \"%s\" does not exist".formatted(column, name()));
+    throw new SqlError(
+        SqlState.UNDEFINED_COLUMN,
+        "column \"%s\" of relation \"%s\" does not exist".formatted(column, name()));
   }
 
   /// Returns what statements call it.

@@ -44,7 +44,7 @@ public record RoleDescriptor(
     Map<String, String> settings,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<Privilege>> forgone,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<AclEntry>> entries,
-@Nullable String comment)
+    @Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
   private static final int KEY_VALUE_ID = 11;
@@ -67,7 +67,8 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
-          Map.of(), Map.of(),
+          Map.of(),
+          Map.of(),
           null);
 
   /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
@@ -86,7 +87,8 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
-          Map.of(), Map.of(),
+          Map.of(),
+          Map.of(),
           null);
 
   /// Whose members may read and write all keys of the key-value interface.
@@ -105,7 +107,8 @@ public record RoleDescriptor(
           ALL_KEYS,
           Set.of(),
           Map.of(),
-          Map.of(), Map.of(),
+          Map.of(),
+          Map.of(),
           null);
 
   /// What a role may do by itself; not passed on to members.
@@ -165,7 +168,7 @@ public record RoleDescriptor(
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
     settings = settings == null ? Map.of() : Map.copyOf(settings);
     forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
-entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
+    entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -250,7 +253,8 @@ entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
   /// Returns whether it has a privilege itself, by owning an object or by a grant.
   public boolean has(Privilege privilege, int object) {
     return (owns.contains(object) && !forgoneOn(object).contains(privilege))
-        || privileges.getOrDefault(object, Set.of()).contains(privilege) || Lists.any(entriesOn(object), each -> each.covers(privilege, AclEntry.WHOLE));
+        || privileges.getOrDefault(object, Set.of()).contains(privilege)
+        || Lists.any(entriesOn(object), each -> each.covers(privilege, AclEntry.WHOLE));
   }
 
   public Set<AclEntry> entriesOn(int object) {
@@ -263,7 +267,8 @@ entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
     return draft.done();
   }
 
-  private static <T> Map<Integer, Set<T>> replacing(Map<Integer, Set<T>> sets, int object, Set<T> values) {
+  private static <T> Map<Integer, Set<T>> replacing(
+      Map<Integer, Set<T>> sets, int object, Set<T> values) {
     return IdMap.copyOf(sets).with(object, values.isEmpty() ? null : Set.copyOf(values));
   }
 
@@ -273,13 +278,15 @@ entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
         object,
         owns.contains(object),
         privileges.getOrDefault(object, Set.of()),
-        forgoneOn(object), entriesOn(object));
+        forgoneOn(object),
+        entriesOn(object));
   }
 
   RoleDescriptor with(Grant grant) {
     return ownerOf(IdSet.copyOf(owns).with(List.of(grant.object()), grant.owns()))
         .with(grant.object(), grant.privileges())
-        .forgoing(grant.object(), grant.forgone()).withEntries(grant.object(), grant.entries());
+        .forgoing(grant.object(), grant.forgone())
+        .withEntries(grant.object(), grant.entries());
   }
 
   /// Returns it with the ownership and object privileges of another version of itself.
@@ -288,7 +295,7 @@ entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
     draft.privileges = other.privileges;
     draft.owns = other.owns;
     draft.forgone = other.forgone;
-draft.entries = other.entries;
+    draft.entries = other.entries;
     return draft.done();
   }
 
@@ -297,7 +304,7 @@ draft.entries = other.entries;
     Set<Integer> ids = new TreeSet<>(IdSet.copyOf(owns).diff(IdSet.copyOf(other.owns)));
     ids.addAll(IdMap.copyOf(privileges).diff(IdMap.copyOf(other.privileges)));
     ids.addAll(IdMap.copyOf(forgone).diff(IdMap.copyOf(other.forgone)));
-ids.addAll(IdMap.copyOf(entries).diff(IdMap.copyOf(other.entries)));
+    ids.addAll(IdMap.copyOf(entries).diff(IdMap.copyOf(other.entries)));
     return ids.stream().filter(object -> !grantOn(object).equals(other.grantOn(object))).toList();
   }
 
@@ -327,7 +334,7 @@ ids.addAll(IdMap.copyOf(entries).diff(IdMap.copyOf(other.entries)));
     draft.privileges = Map.of();
     draft.owns = Set.of();
     draft.forgone = Map.of();
-draft.entries = Map.of();
+    draft.entries = Map.of();
     return draft.done();
   }
 
@@ -365,7 +372,7 @@ draft.entries = Map.of();
     private Set<DefaultPrivilege> defaults;
     private Map<String, String> settings;
     private Map<Integer, Set<Privilege>> forgone;
-private Map<Integer, Set<AclEntry>> entries;
+    private Map<Integer, Set<AclEntry>> entries;
     private @Nullable String comment;
 
     Draft(RoleDescriptor from) {
@@ -383,7 +390,7 @@ private Map<Integer, Set<AclEntry>> entries;
       defaults = from.defaults;
       settings = from.settings;
       forgone = from.forgone;
-entries = from.entries;
+      entries = from.entries;
       comment = from.comment;
     }
 
@@ -402,7 +409,9 @@ entries = from.entries;
           keys,
           defaults,
           settings,
-          forgone, entries, comment);
+          forgone,
+          entries,
+          comment);
     }
   }
 }

@@ -48,20 +48,23 @@ public record RoutineLookup(CatalogView view) {
     if (!named.isEmpty() && !isOf(kind, named.getFirst())) {
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE,
-          (kind == ObjectKind.AGGREGATE ? "function %s is not an %s" : "%s is not a %s").formatted(written(name, Objects.requireNonNull(parameters)), word(kind)));
+          (kind == ObjectKind.AGGREGATE ? "function %s is not an %s" : "%s is not a %s")
+              .formatted(written(name, Objects.requireNonNull(parameters)), word(kind)));
     }
     return named.isEmpty() ? null : named.getFirst();
   }
 
   private static boolean isOf(ObjectKind kind, FunctionDescriptor function) {
     if (kind == ObjectKind.AGGREGATE) {
-return function.aggregate() != null;
-}
-return kind == ObjectKind.ROUTINE || function.procedure() == (kind == ObjectKind.PROCEDURE);
+      return function.aggregate() != null;
+    }
+    return kind == ObjectKind.ROUTINE || function.procedure() == (kind == ObjectKind.PROCEDURE);
   }
 
   private static String word(ObjectKind kind) {
-    return kind == ObjectKind.PROCEDURE ? "procedure" : kind == ObjectKind.AGGREGATE ? "aggregate" : "function";
+    return kind == ObjectKind.PROCEDURE
+        ? "procedure"
+        : kind == ObjectKind.AGGREGATE ? "aggregate" : "function";
   }
 
   /// A procedure may also be named by the types of all its parameters, without their modes.

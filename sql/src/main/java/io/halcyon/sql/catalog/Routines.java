@@ -86,7 +86,7 @@ public final class Routines {
   /// @throws SqlError 42883 if there is none
   public Routine of(int id) {
     Descriptor found = BuiltInTriggers.has(id) ? BuiltInTriggers.of(id) : catalog.find(id);
-if (!(found instanceof FunctionDescriptor function)) {
+    if (!(found instanceof FunctionDescriptor function)) {
       throw new SqlError(
           SqlState.UNDEFINED_FUNCTION, "function with OID %d does not exist".formatted(id));
     }
@@ -197,7 +197,9 @@ if (!(found instanceof FunctionDescriptor function)) {
         new Function(
             function.id(),
             function.name(),
-            function.procedure() ? Function.Kind.PROCEDURE : function.aggregate() == null ? Function.Kind.FUNCTION : Function.Kind.AGGREGATE,
+            function.procedure()
+                ? Function.Kind.PROCEDURE
+                : function.aggregate() == null ? Function.Kind.FUNCTION : Function.Kind.AGGREGATE,
             Function.OF_USERS,
             variadic,
             function.strict(),
@@ -209,7 +211,9 @@ if (!(found instanceof FunctionDescriptor function)) {
             Lists.map(inputs, Routines::plain),
             Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
             Lists.map(inputs, OutputColumn::name),
-            defaults, 0, steps(function.aggregate()));
+            defaults,
+            0,
+            steps(function.aggregate()));
     return new Routine(
         function,
         signature,
@@ -221,16 +225,29 @@ if (!(found instanceof FunctionDescriptor function)) {
   }
 
   private Function.@Nullable Steps steps(@Nullable AggregateDefinition aggregate) {
-    return aggregate == null ? null : new Function.Steps(signature(aggregate.transition()), aggregate.finish() == 0 ? null : signature(aggregate.finish()), catalog.type(aggregate.stateType()).declaredAs(null), aggregate.initial());
+    return aggregate == null
+        ? null
+        : new Function.Steps(
+            signature(aggregate.transition()),
+            aggregate.finish() == 0 ? null : signature(aggregate.finish()),
+            catalog.type(aggregate.stateType()).declaredAs(null),
+            aggregate.initial());
   }
 
   /// Does not go through the cache, which is being updated.
   private Function signature(int id) {
-    return catalog.find(id) instanceof FunctionDescriptor own ? resolve(own).signature() : Objects.requireNonNull(Functions.find(id));
+    return catalog.find(id) instanceof FunctionDescriptor own
+        ? resolve(own).signature()
+        : Objects.requireNonNull(Functions.find(id));
   }
 
   private Collection<String> namesCalledBy(FunctionDescriptor function) {
-    return function.aggregate() == null ? function.calls() : function.supportFunctions().stream().flatMap(id -> Stream.ofNullable(catalog.find(id))).map(Descriptor::name).toList();
+    return function.aggregate() == null
+        ? function.calls()
+        : function.supportFunctions().stream()
+            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+            .map(Descriptor::name)
+            .toList();
   }
 
   /// Returns what each of the arguments is that a `VARIADIC` parameter gathers; null if it cannot
@@ -272,7 +289,9 @@ if (!(found instanceof FunctionDescriptor function)) {
 
   private Reach reach(FunctionDescriptor function) {
     if (function.aggregate() != null) {
-      return function.supportFunctions().stream().map(id -> catalog.find(id) instanceof FunctionDescriptor step ? reach(step) : Reach.NONE).reduce(Reach.NONE, Reach::max);
+      return function.supportFunctions().stream()
+          .map(id -> catalog.find(id) instanceof FunctionDescriptor step ? reach(step) : Reach.NONE)
+          .reduce(Reach.NONE, Reach::max);
     }
     Reach reach =
         calledBy(function).stream()

@@ -7,7 +7,7 @@ import java.util.List;
 /// What a temporary view needs of the catalog. Other sessions cannot see the view, so their DDL is
 /// not refused for its sake: the view is dropped once any of this is gone. Immutable.
 public final class ViewDependencies {
-  private record Column(int relation,  String name, int type, int modifier) {}
+  private record Column(int relation, String name, int type, int modifier) {}
 
   private final ViewDescriptor view;
   private final List<Integer> objects;
@@ -16,12 +16,14 @@ public final class ViewDependencies {
   /// @param catalog in which the view is valid
   public ViewDependencies(ViewDescriptor view, CatalogSnapshot catalog) {
     this.view = view;
-    this.objects = Lists.filter(new Dependencies(catalog).direct(view), id -> catalog.find(id) != null);
+    this.objects =
+        Lists.filter(new Dependencies(catalog).direct(view), id -> catalog.find(id) != null);
     this.columns = columns(catalog);
   }
 
   public boolean areMetBy(CatalogSnapshot catalog) {
-    return objects.stream().allMatch(id -> catalog.find(id) != null) && columns.equals(columns(catalog));
+    return objects.stream().allMatch(id -> catalog.find(id) != null)
+        && columns.equals(columns(catalog));
   }
 
   private List<Column> columns(CatalogSnapshot catalog) {
@@ -31,7 +33,8 @@ public final class ViewDependencies {
         catalog.described(relation).columns().stream()
             .filter(each -> !each.hidden())
             .limit(used.columns())
-            .forEach(each -> all.add(new Column(used.id(), each.name(), each.type().oid(), each.modifier())));
+            .forEach(each ->
+                all.add(new Column(used.id(), each.name(), each.type().oid(), each.modifier())));
       }
     }
     return all;

@@ -263,8 +263,8 @@ final class ChangeRunner {
   }
 
   private Batch withVersions(Batch rows) {
-return transaction.changes().withVersions(rows, false);
-}
+    return transaction.changes().withVersions(rows, false);
+  }
 
   private void update(BoundChange.Update update) {
     TableDescriptor table = layout(update).table();

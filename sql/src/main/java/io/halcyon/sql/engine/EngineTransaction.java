@@ -57,7 +57,7 @@ final class EngineTransaction implements DdlTransaction {
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
-private int rowVersion = RowVersions.NONE;
+  private int rowVersion = RowVersions.NONE;
 
   /// Whether it has begun to change the schema.
   private boolean changing;
@@ -543,7 +543,8 @@ private int rowVersion = RowVersions.NONE;
               this::written,
               tables,
               mode.isolation(),
-              new Deferrals(() -> engine.memory().statement(() -> false)), this::rowVersion);
+              new Deferrals(() -> engine.memory().statement(() -> false)),
+              this::rowVersion);
     }
     return changes;
   }

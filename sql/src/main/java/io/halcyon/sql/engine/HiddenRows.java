@@ -33,6 +33,7 @@ final class HiddenRows {
             .contains(error.sqlState());
     return conflict
         && !user.isSuperuser()
-        && (user.hasHiddenColumns() || Lists.any(view.snapshot().secured(), user::isUnderPoliciesOf));
+        && (user.hasHiddenColumns()
+            || Lists.any(view.snapshot().secured(), user::isUnderPoliciesOf));
   }
 }

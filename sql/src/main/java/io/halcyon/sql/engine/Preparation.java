@@ -137,7 +137,8 @@ final class Preparation {
           MaintenanceStatement _,
           RoleStatement _,
           RoutineStatement.CreateFunction _,
-          RoutineStatement.CreateAggregate _, RoutineStatement.AlterFunction _,
+          RoutineStatement.CreateAggregate _,
+          RoutineStatement.AlterFunction _,
           RoutineStatement.CreateTrigger _,
           RoutineStatement.CreatePolicy _,
           RoutineStatement.AlterPolicy _ ->

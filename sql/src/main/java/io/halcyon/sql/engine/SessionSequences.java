@@ -70,7 +70,7 @@ final class SessionSequences {
   }
 
   private void requireWritable(SequenceDescriptor sequence, String function) {
- if (readOnly.getAsBoolean() && !SchemaDescriptor.isTemporary(sequence)) {
+    if (readOnly.getAsBoolean() && !SchemaDescriptor.isTemporary(sequence)) {
       throw WriteAccess.refused(function);
     }
   }
@@ -78,7 +78,8 @@ final class SessionSequences {
   private static void requireUse(SequenceDescriptor sequence, Authority rights) {
     // Who may insert rows takes the numbers that they need.
     boolean ofTable =
-        sequence.ownerTable() != 0 && rights.mayOnAnyColumn(Privilege.INSERT, sequence.ownerTable());
+        sequence.ownerTable() != 0
+            && rights.mayOnAnyColumn(Privilege.INSERT, sequence.ownerTable());
     if (!ofTable && !rights.may(Privilege.UPDATE, sequence.id())) {
       rights.require(Privilege.USAGE, sequence.id());
     }

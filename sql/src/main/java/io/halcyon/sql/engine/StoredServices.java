@@ -405,11 +405,14 @@ final class StoredServices extends CatalogServices implements JobListing {
   }
 
   @Override
-  public long rowVersion(Bytes stored, boolean xmax) {
+  public long rowVersion(long table, Bytes stored, boolean xmax) {
     if (!xmax && engine.storage().level() < CatalogLevel.ROW_VERSIONS) {
       throw CatalogLevel.tooLow();
     }
-    return RowVersions.systemColumn(stored, xmax);
+    return xmax
+        ? RowVersions.xmax(stored)
+        : RowVersions.xmin(
+            stored, Objects.requireNonNull(transaction).snapshot().table((int) table));
   }
 
   @Override
@@ -487,8 +490,11 @@ final class StoredServices extends CatalogServices implements JobListing {
   }
 
   @Override
-  public @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
-    return new PrivilegeQuestion(view().snapshot(), Objects.requireNonNull(authority), this::relation).mayOnColumn(role, table, column, privileges);
+  public @Nullable Boolean mayOnColumn(
+      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
+    return new PrivilegeQuestion(
+            view().snapshot(), Objects.requireNonNull(authority), this::relation)
+        .mayOnColumn(role, table, column, privileges);
   }
 
   @Override

@@ -431,8 +431,9 @@ final class StoredSession implements EngineSession {
         runner.change(context, implicit, () -> StorageNumbers.ofPosition(engine.storage()));
     RowWork work = changed.work();
     // A router of an earlier release could not resume a job in such a zone.
-boolean resumable = !PosixZone.is(context.zone()) || engine.storage().level() >= CatalogLevel.POSIX_ZONES;
-if (alone && resumable && work != null && runner.isOnline(work)) {
+    boolean resumable =
+        !PosixZone.is(context.zone()) || engine.storage().level() >= CatalogLevel.POSIX_ZONES;
+    if (alone && resumable && work != null && runner.isOnline(work)) {
       // The job has transactions of its own.
       transaction = null;
       now.end();

@@ -94,8 +94,13 @@ final class TableSink implements RowSink {
           "cannot copy to materialized view \"%s\"".formatted(table.name()));
     }
     new ReadingGuard(view, session)
-        .copiesInto(table.relation(transaction.snapshot().schemaName(table.schema())), table.columns().stream().filter(each -> columns.isEmpty() ? each.copied() : columns.contains(each.name())).map(ColumnDescriptor::id).toList());
- if (transaction.mode().readOnly()) {
+        .copiesInto(
+            table.relation(transaction.snapshot().schemaName(table.schema())),
+            table.columns().stream()
+                .filter(each -> columns.isEmpty() ? each.copied() : columns.contains(each.name()))
+                .map(ColumnDescriptor::id)
+                .toList());
+    if (transaction.mode().readOnly()) {
       throw new SqlError(
           SqlState.READ_ONLY_SQL_TRANSACTION,
           "cannot execute COPY FROM in a read-only transaction");

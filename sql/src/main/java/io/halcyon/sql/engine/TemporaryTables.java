@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The temporary tables, views and sequences of one session. They are known to it alone, and neither they nor their rows
-/// are stored: they are gone when it ends, whatever ends it. Owned by the session's thread.
+/// The temporary tables, views and sequences of one session. They are known to it alone, and
+/// neither they nor their rows are stored: they are gone when it ends, whatever ends it. Owned by
+/// the session's thread.
 final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
@@ -42,7 +43,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   void clear() {
     rows.clear();
     atCommit.clear();
-views.clear();
+    views.clear();
     known = List.of();
     under = null;
     over = null;
@@ -97,7 +98,7 @@ views.clear();
   @Override
   public void defined(long bytes) {
     used |= bytes > 0;
-rows.defined(bytes);
+    rows.defined(bytes);
   }
 
   @Override

@@ -119,8 +119,9 @@ final class Upsert {
 
   /// Inserts rows, which lack their generated columns.
   ///
-  /// @param changed takes the rows that were inserted, and those that were changed, as they are now, with their versions
- void insert(Batch rows, Consumer<Batch> changed) {
+  /// @param changed takes the rows that were inserted, and those that were changed, as they are
+  ///   now, with their versions
+  void insert(Batch rows, Consumer<Batch> changed) {
     for (Batch portion : triggers().portions(table, rows)) {
       Batch proposed = triggers().proposed(table, portion);
       // A row that may not be there is an error even where another is in its place.
@@ -197,7 +198,8 @@ final class Upsert {
             .sorted(Comparator.comparingInt(row -> places[row]))
             .mapToInt(Integer::intValue)
             .toArray();
-    return Batches.concat(List.of(fresh, updated.rows()), transaction.changes().stored(table).outputs())
+    return Batches.concat(
+            List.of(fresh, updated.rows()), transaction.changes().stored(table).outputs())
         .select(order, order.length);
   }
 
@@ -293,7 +295,8 @@ final class Upsert {
     int[] changed = done.places();
     IntStream left =
         changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
-    return new Updated(transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
+    return new Updated(
+        transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
   }
 
   private CompiledExpression compiled(BoundExpression expression, int width) {

@@ -126,8 +126,10 @@ public final class Casts {
         && cast.context() == Cast.Context.IMPLICIT;
   }
 
-/// Returns whether a value of one type can be used as one of another without a conversion.
+  /// Returns whether a value of one type can be used as one of another without a conversion.
   public static boolean isBinaryCoercible(SqlType from, SqlType to) {
-    return from.equals(to) || (from.carrier() == to.carrier() && pathway(from, to, Cast.Context.IMPLICIT) instanceof Pathway.Relabel);
+    return from.equals(to)
+        || (from.carrier() == to.carrier()
+            && pathway(from, to, Cast.Context.IMPLICIT) instanceof Pathway.Relabel);
   }
 }

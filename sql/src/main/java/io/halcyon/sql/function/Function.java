@@ -33,12 +33,14 @@ public record Function(
     List<Output> outputs,
     List<String> argumentNames,
     List<String> defaults,
-    int directArguments, @Nullable Steps steps) {
+    int directArguments,
+    @Nullable Steps steps) {
   /// The functions that a user-defined aggregate calls.
   ///
   /// @param state may be polymorphic
   /// @param initial the first state, as text; null for NULL
-  public record Steps(Function transition, @Nullable Function finish, SqlType state, @Nullable String initial) {}
+  public record Steps(
+      Function transition, @Nullable Function finish, SqlType state, @Nullable String initial) {}
 
   /// The implementation of all that users have made: their session runs them.
   public static final String OF_USERS = "user";
@@ -65,7 +67,9 @@ public record Function(
         arguments,
         List.of(),
         List.of(),
-        List.of(), 0, null);
+        List.of(),
+        0,
+        null);
   }
 
   /// What can be called how.
@@ -99,13 +103,16 @@ public record Function(
     return implementation.equals(OF_USERS);
   }
 
-  /// Returns the name by which rules know a built-in function; empty for a user's, which may share it.
+  /// Returns the name by which rules know a built-in function; empty for a user's, which may share
+  /// it.
   public String builtInName() {
     return isOfUsers() ? "" : name;
   }
 
   public boolean hasVolatileSteps() {
-    return steps != null && (steps.transition.volatility == Volatility.VOLATILE || (steps.finish != null && steps.finish.volatility == Volatility.VOLATILE));
+    return steps != null
+        && (steps.transition.volatility == Volatility.VOLATILE
+            || (steps.finish != null && steps.finish.volatility == Volatility.VOLATILE));
   }
 
   public boolean isAggregate() {

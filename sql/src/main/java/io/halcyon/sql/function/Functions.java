@@ -76,7 +76,8 @@ public final class Functions {
         outputs(all, row[11], names),
         inputNames(names, row[11]),
         row[14].equals("0") ? List.of() : List.of(row[13].split(", ")),
-        Integer.parseInt(row[16]), null);
+        Integer.parseInt(row[16]),
+        null);
   }
 
   private static @Nullable List<SqlType> types(String oids) {

@@ -71,8 +71,8 @@ final class ComparisonFunctions {
     table.two("array_gt", (SqlArray a, SqlArray b) -> Order.arrays(a, b) > 0);
     table.two("array_ge", (SqlArray a, SqlArray b) -> Order.arrays(a, b) >= 0);
     table.two("xideq", (Number a, Number b) -> a.intValue() == b.intValue());
-table.two("xidneq", (Number a, Number b) -> a.intValue() != b.intValue());
-table.two("oidvectoreq", (SqlArray a, SqlArray b) -> Order.equal(a, b));
+    table.two("xidneq", (Number a, Number b) -> a.intValue() != b.intValue());
+    table.two("oidvectoreq", (SqlArray a, SqlArray b) -> Order.equal(a, b));
     table.two("oidvectorne", (SqlArray a, SqlArray b) -> !Order.equal(a, b));
     table.two("record_eq", (Row a, Row b) -> Order.equal(a, b));
     table.two("record_ne", (Row a, Row b) -> !Order.equal(a, b));

@@ -52,9 +52,20 @@ final class PrivilegeFunctions {
     for (String role : List.of("", "_name", "_id")) {
       int at = role.isEmpty() ? 0 : 1;
       for (String relation : List.of("_name", "_id")) {
-        table.any("has_any_column_privilege" + role + relation, (a, session) -> session.services().mayOnColumn(at == 0 ? null : a[0], of(a[at]), null, (String) of(a[at + 1])));
+        table.any(
+            "has_any_column_privilege" + role + relation,
+            (a, session) ->
+                session
+                    .services()
+                    .mayOnColumn(at == 0 ? null : a[0], of(a[at]), null, (String) of(a[at + 1])));
         for (String column : List.of("_name", "_attnum")) {
-          table.any("has_column_privilege" + role + relation + column, (a, session) -> session.services().mayOnColumn(at == 0 ? null : a[0], of(a[at]), a[at + 1], (String) of(a[at + 2])));
+          table.any(
+              "has_column_privilege" + role + relation + column,
+              (a, session) ->
+                  session
+                      .services()
+                      .mayOnColumn(
+                          at == 0 ? null : a[0], of(a[at]), a[at + 1], (String) of(a[at + 2])));
         }
       }
     }

@@ -18,8 +18,14 @@ final class RowFunctions {
   private RowFunctions() {}
 
   static void define(KernelTable table) {
-    table.oneIn("row_xmin", (Bytes row, SessionContext session) -> session.services().rowVersion(row, false));
-    table.oneIn("row_xmax", (Bytes row, SessionContext session) -> session.services().rowVersion(row, true));
+    table.twoIn(
+        "row_xmin",
+        (Long oid, Bytes row, SessionContext session) ->
+            session.services().rowVersion(oid, row, false));
+    table.twoIn(
+        "row_xmax",
+        (Long oid, Bytes row, SessionContext session) ->
+            session.services().rowVersion(oid, row, true));
     table.typed(
         "record_field",
         types ->

@@ -28,11 +28,10 @@ final class DefinitionParser {
   Statement create(Position at, int start, boolean orReplace) {
     String word = cursor.kind() == TokenKind.KEYWORD ? cursor.text() : "";
     if (word.equals("aggregate")) {
-return aggregate(at, orReplace);
-}
-String command =
+      return aggregate(at, orReplace);
+    }
+    String command =
         switch (word) {
-          
           case "trusted", "procedural", "language" -> language();
           case "rule" -> rule();
           case "transform" -> transform();
@@ -69,7 +68,8 @@ String command =
     cursor.expect("aggregate");
     QualifiedName name = names.function();
     boolean old = cursor.at("(") && cursor.ahead(2, "=");
-    return new RoutineStatement.CreateAggregate(at, orReplace, name, old ? null : signatures.aggregate(), options.definition());
+    return new RoutineStatement.CreateAggregate(
+        at, orReplace, name, old ? null : signatures.aggregate(), options.definition());
   }
 
   private String language() {

@@ -35,7 +35,9 @@ final class RoutinePrinter {
     switch (statement) {
       case RoutineStatement.CreateFunction function -> function(function, statements);
       case RoutineStatement.CreateAggregate aggregate -> {
-        out.raw("CREATE ").when(aggregate.orReplace(), "OR REPLACE ").name("AGGREGATE ", aggregate.name());
+        out.raw("CREATE ")
+            .when(aggregate.orReplace(), "OR REPLACE ")
+            .name("AGGREGATE ", aggregate.name());
         if (aggregate.parameters() != null) {
           objects.signature(aggregate.parameters(), true);
         }

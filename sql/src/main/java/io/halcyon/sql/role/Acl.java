@@ -36,7 +36,8 @@ public final class Acl {
   }
 
   /// The privileges that there are on columns.
-  public static final Set<Privilege> OF_COLUMNS = Set.of(Privilege.INSERT, Privilege.SELECT, Privilege.UPDATE, Privilege.REFERENCES);
+  public static final Set<Privilege> OF_COLUMNS =
+      Set.of(Privilege.INSERT, Privilege.SELECT, Privilege.UPDATE, Privilege.REFERENCES);
 
   private static final int PUBLIC = RoleDescriptor.PUBLIC.id();
 
@@ -64,7 +65,8 @@ public final class Acl {
   private void load() {
     if (catalog.find(object) instanceof DatabaseDescriptor database) {
       addPlain(PUBLIC, database.ofEverybody());
-    } else if (catalog.find(object) instanceof FunctionDescriptor function && !function.restricted()) {
+    } else if (catalog.find(object) instanceof FunctionDescriptor function
+        && !function.restricted()) {
       addPlain(PUBLIC, possible);
     }
     Set<Privilege> forgone = catalog.owner(object).forgoneOn(object);
@@ -73,7 +75,14 @@ public final class Acl {
       addPlain(role.id(), role.privileges().getOrDefault(object, Set.of()));
       role.entriesOn(object).stream()
           .sorted(Comparator.comparingInt(AclEntry::grantor))
-          .forEach(each -> grant(new Item(role.id(), each.grantor() == AclEntry.OWNER ? owner : each.grantor(), each.column(), each.privilege(), each.grantable())));
+          .forEach(each ->
+              grant(
+                  new Item(
+                      role.id(),
+                      each.grantor() == AclEntry.OWNER ? owner : each.grantor(),
+                      each.column(),
+                      each.privilege(),
+                      each.grantable())));
     }
   }
 
@@ -86,7 +95,8 @@ public final class Acl {
     return Lists.any(catalog.roles(), role -> role.entries().containsKey(object));
   }
 
-  /// Returns the items, each after the grant option that it depends on: a dump replays them in order.
+  /// Returns the items, each after the grant option that it depends on: a dump replays them in
+  /// order.
   public List<Item> items() {
     Set<Item> ordered = supported();
     ordered.addAll(items);
@@ -121,7 +131,8 @@ public final class Acl {
       }
     }
     if (items.retainAll(supported()) && !cascade) {
-      throw new SqlError(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, "dependent privileges exist").withHint("Use CASCADE to revoke them too.");
+      throw new SqlError(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, "dependent privileges exist")
+          .withHint("Use CASCADE to revoke them too.");
     }
   }
 
@@ -129,14 +140,22 @@ public final class Acl {
   private Set<Item> supported() {
     Set<Item> found = new LinkedHashSet<>();
     for (boolean grown = true; grown; ) {
-      grown = found.addAll(Lists.filter(items, each -> !found.contains(each) && isSupported(each, found)));
+      grown =
+          found.addAll(
+              Lists.filter(items, each -> !found.contains(each) && isSupported(each, found)));
     }
     return found;
   }
 
   private boolean isSupported(Item item, Set<Item> by) {
     return item.grantor() == owner
-        || Lists.any(by, each -> each.grantable() && each.grantee() == item.grantor() && each.privilege() == item.privilege() && (each.column() == AclEntry.WHOLE || each.column() == item.column()));
+        || Lists.any(
+            by,
+            each ->
+                each.grantable()
+                    && each.grantee() == item.grantor()
+                    && each.privilege() == item.privilege()
+                    && (each.column() == AclEntry.WHOLE || each.column() == item.column()));
   }
 
   /// Returns the list for a catalog in which the object has another owner, who takes the place of
@@ -144,20 +163,32 @@ public final class Acl {
   Acl transferred(CatalogSnapshot after) {
     Acl next = new Acl(after, object);
     for (Item each : items) {
-      next.grant(new Item(each.grantee() == owner ? next.owner : each.grantee(), each.grantor() == owner ? next.owner : each.grantor(), each.column(), each.privilege(), each.grantable()));
+      next.grant(
+          new Item(
+              each.grantee() == owner ? next.owner : each.grantee(),
+              each.grantor() == owner ? next.owner : each.grantor(),
+              each.column(),
+              each.privilege(),
+              each.grantable()));
     }
     return next;
   }
 
   /// Returns the descriptors that must be written for the catalog to have this list.
   List<Descriptor> changes() {
-    Map<Integer, List<Item>> byGrantee = items.stream().collect(Collectors.groupingBy(Item::grantee));
+    Map<Integer, List<Item>> byGrantee =
+        items.stream().collect(Collectors.groupingBy(Item::grantee));
     List<Descriptor> changed = new ArrayList<>();
     for (RoleDescriptor role : catalog.roles()) {
       Set<Privilege> plain = EnumSet.noneOf(Privilege.class);
       Set<AclEntry> entries = new HashSet<>();
       for (Item item : byGrantee.getOrDefault(role.id(), List.of())) {
-        AclEntry entry = new AclEntry(item.grantor() == owner ? AclEntry.OWNER : item.grantor(), item.column(), item.privilege(), item.grantable());
+        AclEntry entry =
+            new AclEntry(
+                item.grantor() == owner ? AclEntry.OWNER : item.grantor(),
+                item.column(),
+                item.privilege(),
+                item.grantable());
         if (entry.equals(AclEntry.plain(item.privilege()))) {
           plain.add(item.privilege());
         } else {
@@ -178,7 +209,8 @@ public final class Acl {
     }
     return switch (role.id() == PUBLIC ? catalog.find(object) : null) {
       case DatabaseDescriptor database -> List.of(role, database.grantingEverybody(plain));
-      case FunctionDescriptor function -> List.of(role, function.secured(function.definer(), plain.isEmpty()));
+      case FunctionDescriptor function ->
+          List.of(role, function.secured(function.definer(), plain.isEmpty()));
       case null, default -> List.of(role.with(object, plain));
     };
   }

@@ -197,9 +197,11 @@ public final class Authority {
     return may(privilege, relation) || hasEntry(relation, each -> each.privilege() == privilege);
   }
 
-  /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE whole} object.
+  /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE
+  /// whole} object.
   public boolean mayGrant(Privilege privilege, int object, int column) {
-    return owns(object) || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
+    return owns(object)
+        || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
   }
 
   private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
@@ -208,18 +210,26 @@ public final class Authority {
 
   /// Returns whether the user has column privileges on a relation without `SELECT` on all of it.
   public boolean hasHiddenColumns() {
-    return Lists.any(rights, each -> Lists.any(each.entries().keySet(), object -> hasEntry(object, entry -> entry.column() != AclEntry.WHOLE) && !may(Privilege.SELECT, object)));
+    return Lists.any(
+        rights,
+        each ->
+            Lists.any(
+                each.entries().keySet(),
+                object ->
+                    hasEntry(object, entry -> entry.column() != AclEntry.WHOLE)
+                        && !may(Privilege.SELECT, object)));
   }
 
-  /// Returns the id of the role as which the user grants or revokes: the owner, or else the first of
-  /// its roles that has the most of the grant options.
+  /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
+  /// of its roles that has the most of the grant options.
   int grantor(Set<Privilege> privileges, int object, int column) {
     if (owns(object)) {
       return catalog.owner(object).id();
     }
     int best = Objects.requireNonNullElse(role, catalog.everybody()).id();
     for (RoleDescriptor each : rights) {
-      if (options(each.id(), privileges, object, column).size() > options(best, privileges, object, column).size()) {
+      if (options(each.id(), privileges, object, column).size()
+          > options(best, privileges, object, column).size()) {
         best = each.id();
       }
     }
@@ -228,15 +238,21 @@ public final class Authority {
 
   /// Returns those of some privileges that the user may grant as one of its roles.
   List<Privilege> options(int grantor, Set<Privilege> privileges, int object, int column) {
-    Set<AclEntry> held = catalog.find(grantor) instanceof RoleDescriptor found ? found.entriesOn(object) : Set.of();
-    return Lists.filter(privileges, privilege -> owns(object) || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
+    Set<AclEntry> held =
+        catalog.find(grantor) instanceof RoleDescriptor found ? found.entriesOn(object) : Set.of();
+    return Lists.filter(
+        privileges,
+        privilege ->
+            owns(object)
+                || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
   }
 
   /// Requires a privilege on some columns, by `attnum`; if none is given, on any.
   ///
   /// @throws SqlError 42501 if the user lacks it
   public void requireColumns(Privilege privilege, int relation, Collection<Integer> columns) {
-    if (!mayOnAnyColumn(privilege, relation) || Lists.any(columns, column -> !mayOnColumn(privilege, relation, column))) {
+    if (!mayOnAnyColumn(privilege, relation)
+        || Lists.any(columns, column -> !mayOnColumn(privilege, relation, column))) {
       require(privilege, relation);
     }
   }

@@ -74,7 +74,8 @@ public final class ChangeGuard {
   private static void revokeOnDroppedColumns(TableDescriptor table, CatalogEdit edit) {
     Set<Integer> left = table.numberedColumns().keySet();
     Acl acl = Acl.of(edit.snapshot(), table.id());
-    acl.revoke(each -> each.column() != AclEntry.WHOLE && !left.contains(each.column()), false, true);
+    acl.revoke(
+        each -> each.column() != AclEntry.WHOLE && !left.contains(each.column()), false, true);
     acl.changes().forEach(edit::put);
   }
 
@@ -147,9 +148,15 @@ public final class ChangeGuard {
   private static void requireReferences(
       Authority authority, @Nullable Descriptor old, Descriptor now, Set<Integer> made) {
     if (now instanceof TableDescriptor table) {
-      List<ForeignKeyDescriptor> known = old instanceof TableDescriptor before ? before.foreignKeys() : List.of();
+      List<ForeignKeyDescriptor> known =
+          old instanceof TableDescriptor before ? before.foreignKeys() : List.of();
       for (ForeignKeyDescriptor key : table.foreignKeys()) {
-        if (key.table() != table.id() && !made.contains(key.table()) && !Lists.any(known, each -> each.table() == key.table() && each.referenced().equals(key.referenced()))) {
+        if (key.table() != table.id()
+            && !made.contains(key.table())
+            && !Lists.any(
+                known,
+                each ->
+                    each.table() == key.table() && each.referenced().equals(key.referenced()))) {
           authority.requireOn(Privilege.REFERENCES, key.table(), key.referenced());
         }
       }
@@ -161,6 +168,4 @@ public final class ChangeGuard {
           .forEach(used -> authority.requireOn(Privilege.SELECT, used, List.of()));
     }
   }
-
-  
 }

@@ -36,13 +36,16 @@ final class DefaultPrivileges {
   String run(AlterDefaultPrivileges alter) {
     GrantPrivileges grant = alter.action();
     if (Lists.any(grant.privileges(), each -> !each.columns().isEmpty())) {
-      throw new SqlError(PrivilegeChanges.INVALID_GRANT_OPERATION, "default privileges cannot be set for columns");
+      throw new SqlError(
+          PrivilegeChanges.INVALID_GRANT_OPERATION, "default privileges cannot be set for columns");
     }
     Set<DefaultPrivilege> named = named(alter);
     for (RoleSpec grantee : grant.grantees()) {
-      RoleDescriptor role = PrivilegeChanges.grantee(grant, grantee, transaction.snapshot(), session);
+      RoleDescriptor role =
+          PrivilegeChanges.grantee(grant, grantee, transaction.snapshot(), session);
       Set<DefaultPrivilege> all = new HashSet<>(role.defaults());
-      named.forEach(each -> apply(grant, each, each.isBuiltInFor(role.id(), transaction.snapshot()), all));
+      named.forEach(
+          each -> apply(grant, each, each.isBuiltInFor(role.id(), transaction.snapshot()), all));
       if (!all.equals(role.defaults())) {
         transaction.edit().put(role.withDefaults(all));
       }
@@ -51,7 +54,11 @@ final class DefaultPrivileges {
   }
 
   /// Only what differs from the built-in defaults is stored.
-  private static void apply(GrantPrivileges grant, DefaultPrivilege plain, boolean builtIn, Set<DefaultPrivilege> stored) {
+  private static void apply(
+      GrantPrivileges grant,
+      DefaultPrivilege plain,
+      boolean builtIn,
+      Set<DefaultPrivilege> stored) {
     boolean hadOption = stored.remove(plain.with(true, false));
     boolean wasRevoked = stored.remove(plain.with(false, true));
     boolean had = stored.remove(plain) || hadOption || (builtIn && !wasRevoked);
@@ -109,7 +116,10 @@ final class DefaultPrivileges {
     for (RoleDescriptor role : edit.snapshot().roles()) {
       for (DefaultPrivilege each : role.defaults()) {
         if (each.isOn(made, owner, edit.snapshot())) {
-          (each.revoked() ? revoked : granted).add(new Acl.Item(role.id(), owner, AclEntry.WHOLE, each.privilege(), each.grantable()));
+          (each.revoked() ? revoked : granted)
+              .add(
+                  new Acl.Item(
+                      role.id(), owner, AclEntry.WHOLE, each.privilege(), each.grantable()));
         }
       }
     }

@@ -88,7 +88,9 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
 
   @Override
   public ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
-    return view == 0 ? guard.columnUse(reader, relation, command) : guard.columnUse(relation, view, command);
+    return view == 0
+        ? guard.columnUse(reader, relation, command)
+        : guard.columnUse(relation, view, command);
   }
 
   @Override
@@ -112,10 +114,10 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
     return names.functions(name);
   }
 
-@Override
-public void aggregated(Function aggregate) {
-guard.aggregated(aggregate);
-}
+  @Override
+  public void aggregated(Function aggregate) {
+    guard.aggregated(aggregate);
+  }
 
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {

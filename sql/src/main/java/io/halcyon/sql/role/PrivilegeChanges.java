@@ -31,8 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Runs `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas, functions and
-/// databases.
+/// Runs `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas, functions
+/// and databases.
 final class PrivilegeChanges {
   private static final String NOT_GRANTED = "01007";
   private static final String NOT_REVOKED = "01006";
@@ -50,7 +50,9 @@ final class PrivilegeChanges {
     requireOwnGrant(grant);
     Authority user = Authority.of(transaction.snapshot(), session);
     List<Descriptor> objects = objects(grant.target());
-    List<Integer> grantees = Lists.map(grant.grantees(), each -> grantee(grant, each, transaction.snapshot(), session).id());
+    List<Integer> grantees =
+        Lists.map(
+            grant.grantees(), each -> grantee(grant, each, transaction.snapshot(), session).id());
     for (Descriptor object : objects) {
       Acl acl = Acl.of(transaction.snapshot(), object.id());
       Change change = new Change(grant, grantees, user, object, acl);
@@ -64,7 +66,8 @@ final class PrivilegeChanges {
   }
 
   /// A statement at one of its objects.
-  private record Change(GrantPrivileges grant, List<Integer> grantees, Authority user, Descriptor object, Acl acl) {}
+  private record Change(
+      GrantPrivileges grant, List<Integer> grantees, Authority user, Descriptor object, Acl acl) {}
 
   private void apply(Change change, int column, Set<Privilege> named) {
     GrantPrivileges grant = change.grant();
@@ -76,14 +79,24 @@ final class PrivilegeChanges {
     }
     if (!grant.grant()) {
       // What is revoked on a table is revoked on its columns too.
-      change.acl().revoke(each -> each.grantor() == grantor && change.grantees().contains(each.grantee()) && named.contains(each.privilege()) && (column == AclEntry.WHOLE || each.column() == column), grant.grantOption(), grant.cascade());
+      change
+          .acl()
+          .revoke(
+              each ->
+                  each.grantor() == grantor
+                      && change.grantees().contains(each.grantee())
+                      && named.contains(each.privilege())
+                      && (column == AclEntry.WHOLE || each.column() == column),
+              grant.grantOption(),
+              grant.cascade());
       return;
     }
     for (int grantee : change.grantees()) {
       for (Privilege privilege : allowed) {
         Acl.Item item = new Acl.Item(grantee, grantor, column, privilege, grant.grantOption());
         if (item.grantable() && !change.acl().isIndependentOfGrantee(item)) {
-          throw new SqlError(INVALID_GRANT_OPERATION, "grant options cannot be granted back to your own grantor");
+          throw new SqlError(
+              INVALID_GRANT_OPERATION, "grant options cannot be granted back to your own grantor");
         }
         change.acl().grant(item);
       }
@@ -97,18 +110,33 @@ final class PrivilegeChanges {
     String what = "\"%s\"".formatted(object.name());
     if (column != AclEntry.WHOLE) {
       possible = Acl.OF_COLUMNS;
-      what = "column \"%s\" of relation %s".formatted(((Relation) object).numberedColumns().get(column), what);
+      what =
+          "column \"%s\" of relation %s"
+              .formatted(((Relation) object).numberedColumns().get(column), what);
     }
     if (!Lists.any(possible, each -> change.user().mayOnColumn(each, object.id(), column))) {
-      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + (column == AclEntry.WHOLE ? change.user().described(object.id()) : what));
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for "
+              + (column == AclEntry.WHOLE ? change.user().described(object.id()) : what));
     }
     boolean grants = change.grant().grant();
     if (all || !change.grant().privileges().isEmpty()) {
-      session.services().notice(new SqlError(grants ? NOT_GRANTED : NOT_REVOKED, "%s privileges %s for %s".formatted(all ? "no" : "not all", grants ? "were granted" : "could be revoked", what)));
+      session
+          .services()
+          .notice(
+              new SqlError(
+                  grants ? NOT_GRANTED : NOT_REVOKED,
+                  "%s privileges %s for %s"
+                      .formatted(
+                          all ? "no" : "not all",
+                          grants ? "were granted" : "could be revoked",
+                          what)));
     }
   }
 
-  static RoleDescriptor grantee(GrantPrivileges grant, RoleSpec spec, CatalogSnapshot catalog, SessionContext session) {
+  static RoleDescriptor grantee(
+      GrantPrivileges grant, RoleSpec spec, CatalogSnapshot catalog, SessionContext session) {
     if (grant.grant() && grant.grantOption() && spec.kind() == RoleSpec.Kind.PUBLIC) {
       throw new SqlError(INVALID_GRANT_OPERATION, "grant options can only be granted to roles");
     }
@@ -189,7 +217,8 @@ final class PrivilegeChanges {
 
   private void requireOwnGrant(GrantPrivileges grant) {
     RoleSpec by = grant.grantedBy();
-    if (by != null && !RoleChanges.role(transaction.snapshot(), session, by).name().equals(session.user())) {
+    if (by != null
+        && !RoleChanges.role(transaction.snapshot(), session, by).name().equals(session.user())) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "grantor must be current user");
     }
   }
@@ -205,10 +234,16 @@ final class PrivilegeChanges {
     for (var each : grant.privileges()) {
       for (String column : each.columns()) {
         if (kind != Kind.TABLES) {
-          throw new SqlError(INVALID_GRANT_OPERATION, "column privileges are only valid for relations");
+          throw new SqlError(
+              INVALID_GRANT_OPERATION, "column privileges are only valid for relations");
         }
-        named.computeIfAbsent(((Relation) object).columnNumber(column), _ -> EnumSet.noneOf(Privilege.class))
-            .addAll(each.name().equals("all") ? Acl.OF_COLUMNS : Set.of(privilege(each.name(), Acl.OF_COLUMNS, "column")));
+        named
+            .computeIfAbsent(
+                ((Relation) object).columnNumber(column), _ -> EnumSet.noneOf(Privilege.class))
+            .addAll(
+                each.name().equals("all")
+                    ? Acl.OF_COLUMNS
+                    : Set.of(privilege(each.name(), Acl.OF_COLUMNS, "column")));
       }
     }
     return named;
@@ -230,8 +265,12 @@ final class PrivilegeChanges {
 
   private static Privilege privilege(String written, Set<Privilege> possible, String kind) {
     String name = written.toUpperCase(Locale.ROOT);
-    return possible.stream().filter(each -> each.isCalled(name)).findFirst()
-        .orElseThrow(() -> new SqlError(INVALID_GRANT_OPERATION, "invalid privilege type %s for %s".formatted(name, kind)));
+    return possible.stream()
+        .filter(each -> each.isCalled(name))
+        .findFirst()
+        .orElseThrow(() ->
+            new SqlError(
+                INVALID_GRANT_OPERATION, "invalid privilege type %s for %s".formatted(name, kind)));
   }
 
   static final String INVALID_GRANT_OPERATION = "0LP01";

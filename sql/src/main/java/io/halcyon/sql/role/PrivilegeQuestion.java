@@ -39,7 +39,8 @@ public record PrivilegeQuestion(
   }
 
   /// See {@link io.halcyon.sql.session.SessionServices#mayOnColumn}.
-  public @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
+  public @Nullable Boolean mayOnColumn(
+      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
     Authority authority = role == null ? own : Authority.of(catalog, role(role).name());
     int id = id(Asked.TABLE, table);
     boolean whole = has(authority, id, AclEntry.WHOLE, privileges);
@@ -69,17 +70,19 @@ public record PrivilegeQuestion(
     return false;
   }
 
-  private static boolean of(Authority authority, int object, int column, String privilege, boolean grantable) {
+  private static boolean of(
+      Authority authority, int object, int column, String privilege, boolean grantable) {
     for (Privilege each : Privilege.values()) {
       if (each.isCalled(privilege)) {
         if (grantable) {
-return authority.mayGrant(each, object, column);
-}
-boolean ofSystem =
+          return authority.mayGrant(each, object, column);
+        }
+        boolean ofSystem =
             object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC.id();
         boolean looks =
             each == Privilege.SELECT || each == Privilege.USAGE || each == Privilege.EXECUTE;
-        return (ofSystem && looks && object != PG_AUTHID) || authority.mayOnColumn(each, object, column);
+        return (ofSystem && looks && object != PG_AUTHID)
+            || authority.mayOnColumn(each, object, column);
       }
     }
     throw new SqlError("22023", "unrecognized privilege type: \"%s\"".formatted(privilege));

@@ -51,8 +51,8 @@ public final class ReadingGuard implements Catalog {
   private final List<RelationDescriptor> read = new ArrayList<>();
   private final List<RelationDescriptor> locked = new ArrayList<>();
   private final List<Indirect> indirect = new ArrayList<>();
-private final List<UsedColumns> ownColumns = new ArrayList<>();
-private final List<UsedColumns> indirectColumns = new ArrayList<>();
+  private final List<UsedColumns> ownColumns = new ArrayList<>();
+  private final List<UsedColumns> indirectColumns = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Set<Integer> written = new TreeSet<>();
@@ -96,7 +96,8 @@ private final List<UsedColumns> indirectColumns = new ArrayList<>();
 
   /// Requires a privilege on any column; those that are used are checked last.
   private void require(Privilege privilege, RelationDescriptor relation) {
-    audited(privilege, relation, () -> authority.requireOn(privilege, (int) relation.id(), List.of()));
+    audited(
+        privilege, relation, () -> authority.requireOn(privilege, (int) relation.id(), List.of()));
     uses.add(new TableUse(privilege, relation.schema() + "." + relation.name()));
   }
 
@@ -126,10 +127,15 @@ private final List<UsedColumns> indirectColumns = new ArrayList<>();
 
   private void requireColumns() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    ownColumns.forEach(used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
+    ownColumns.forEach(
+        used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
     for (UsedColumns used : indirectColumns) {
       // The query of a view is bound even for DML that reads nothing through it.
-      if (!used.user.may(used.privilege, (int) used.relation.id()) && Lists.any(indirect, each -> each.privilege() == used.privilege && each.relation() == used.relation.id())) {
+      if (!used.user.may(used.privilege, (int) used.relation.id())
+          && Lists.any(
+              indirect,
+              each ->
+                  each.privilege() == used.privilege && each.relation() == used.relation.id())) {
         used.requireOf(used.user, snapshot);
       }
     }
@@ -137,10 +143,15 @@ private final List<UsedColumns> indirectColumns = new ArrayList<>();
 
   /// `ON CONFLICT ON CONSTRAINT` reads the constraint's columns without naming them.
   private void readsConstraint(Target target, String name) {
-    if (catalog.snapshot().find((int) target.relation().id()) instanceof TableDescriptor table && table.index(name) instanceof IndexDescriptor index) {
+    TableDescriptor table = catalog.snapshot().table((int) target.relation().id());
+    IndexDescriptor index = table.index(name);
+    if (index != null) {
       long view = target.views().isEmpty() ? 0 : target.views().getLast().relation().id();
       ColumnUse use = columnUse(target.relation(), view, Command.SELECT);
-      index.parts().forEach(part -> use.add(part.column() == 0 ? ColumnUse.WHOLE_ROW : table.ordinal(part.column())));
+      index
+          .parts()
+          .forEach(part ->
+              use.add(part.column() == 0 ? ColumnUse.WHOLE_ROW : table.ordinal(part.column())));
     }
   }
 
@@ -286,7 +297,10 @@ private final List<UsedColumns> indirectColumns = new ArrayList<>();
   /// @param columns their `attnum`s
   public void copiesInto(RelationDescriptor table, List<Integer> columns) {
     require(Privilege.INSERT, table);
-    audited(Privilege.INSERT, table, () -> authority.requireColumns(Privilege.INSERT, (int) table.id(), columns));
+    audited(
+        Privilege.INSERT,
+        table,
+        () -> authority.requireColumns(Privilege.INSERT, (int) table.id(), columns));
     if (policies(table, 0) != null) {
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED, "COPY FROM not supported with row-level security")
@@ -302,8 +316,9 @@ private final List<UsedColumns> indirectColumns = new ArrayList<>();
     }
     changes.forEach(each -> require(each.change()));
     locked.forEach(relation -> require(Privilege.UPDATE, relation));
-    indirect.forEach(each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
-requireColumns();
+    indirect.forEach(
+        each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
+    requireColumns();
   }
 
   /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
@@ -311,7 +326,7 @@ requireColumns();
     require(List.of());
     Authority owner = Authority.ofOwner(catalog.snapshot(), view);
     relations().forEach(relation -> owner.requireColumns(Privilege.SELECT, relation, List.of()));
-ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
+    ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
     // Policies ask who the current user is.
     if (policed && !Objects.equals(owner.role(), authority.role())) {
       throw SqlError.unsupported(
@@ -344,9 +359,9 @@ ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
       case BoundChange.Insert insert -> {
         require(Privilege.INSERT, table);
         BoundChange.Conflict conflict = insert.conflict();
-if (conflict != null && conflict.constraint() != null) {
-readsConstraint(table, conflict.constraint());
-}
+        if (conflict != null && conflict.constraint() != null) {
+          readsConstraint(table, conflict.constraint());
+        }
         if (conflict != null && conflict.update() != null) {
           require(Privilege.UPDATE, table);
         }

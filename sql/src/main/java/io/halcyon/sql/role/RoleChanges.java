@@ -143,7 +143,8 @@ public final class RoleChanges {
             Map.of(),
             Set.of(),
             Map.of(),
-            Map.of(), Map.of(),
+            Map.of(),
+            Map.of(),
             null);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
@@ -334,7 +335,8 @@ public final class RoleChanges {
     }
     boolean holds =
         role.owns().stream().anyMatch(object -> catalog().whole().find(object) != null)
-            || Lists.any(role.entries().keySet(), object -> catalog().whole().find(object) != null) || role.privileges().keySet().stream()
+            || Lists.any(role.entries().keySet(), object -> catalog().whole().find(object) != null)
+            || role.privileges().keySet().stream()
                 .anyMatch(object -> catalog().whole().find(object) != null);
     List<String> policies = new ArrayList<>();
     for (TableDescriptor table : catalog().whole().secured()) {

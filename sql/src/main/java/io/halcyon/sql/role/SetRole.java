@@ -11,8 +11,8 @@ import io.halcyon.sql.session.SessionContext;
 public final class SetRole {
   public static final String SETTING = "role";
 
-/// The setting by which a superuser replaces the session's user.
-public static final String AUTHORIZATION = "session_authorization";
+  /// The setting by which a superuser replaces the session's user.
+  public static final String AUTHORIZATION = "session_authorization";
 
   /// Its value while the session has its user's own.
   public static final String NONE = "none";
@@ -26,11 +26,13 @@ public static final String AUTHORIZATION = "session_authorization";
 
   /// Returns whether a setting and its value name a role to act as.
   public static boolean names(String name, String value) {
-    return AUTHORIZATION.equalsIgnoreCase(name) || (SETTING.equalsIgnoreCase(name) && !value.equals(NONE));
+    return AUTHORIZATION.equalsIgnoreCase(name)
+        || (SETTING.equalsIgnoreCase(name) && !value.equals(NONE));
   }
 
   /// Requires that a session may set what {@link #names} a role.
-  public static void requireSetting(CatalogSnapshot catalog, SessionContext session, String name, String value) {
+  public static void requireSetting(
+      CatalogSnapshot catalog, SessionContext session, String name, String value) {
     if (AUTHORIZATION.equalsIgnoreCase(name)) {
       requireAuthorization(catalog, session, value);
     } else {
@@ -38,14 +40,17 @@ public static final String AUTHORIZATION = "session_authorization";
     }
   }
 
-  private static void requireAuthorization(CatalogSnapshot catalog, SessionContext session, String name) {
+  private static void requireAuthorization(
+      CatalogSnapshot catalog, SessionContext session, String name) {
     String login = Acting.of(session).login();
     if (name.equals(login)) {
       return;
     }
     var _ = role(catalog, name);
     if (!Authority.of(catalog, login, session.services().authenticated()).isSuperuser()) {
-      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set session authorization \"%s\"".formatted(name));
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied to set session authorization \"%s\"".formatted(name));
     }
   }
 
@@ -66,10 +71,11 @@ public static final String AUTHORIZATION = "session_authorization";
     }
   }
 
-private static RoleDescriptor role(CatalogSnapshot catalog, String name) {
+  private static RoleDescriptor role(CatalogSnapshot catalog, String name) {
     RoleDescriptor role = catalog.role(name);
     if (role == null || role.id() == RoleDescriptor.PUBLIC.id()) {
-      throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(name));
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(name));
     }
     return role;
   }

@@ -42,7 +42,12 @@ final class UsedColumns implements ColumnUse {
       return;
     }
     Set<Integer> numbers = new HashSet<>();
-    places.stream().forEach(place -> numbers.add(stored instanceof TableDescriptor table ? table.columns().get(place).id() : place + 1));
+    places.stream()
+        .forEach(place ->
+            numbers.add(
+                stored instanceof TableDescriptor table
+                    ? table.columns().get(place).id()
+                    : place + 1));
     if (wholeRow) {
       numbers.addAll(stored.numberedColumns().keySet());
     }

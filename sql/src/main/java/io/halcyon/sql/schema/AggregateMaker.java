@@ -34,10 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /// `CREATE AGGREGATE`. Serves one statement.
 final class AggregateMaker {
-  private static final Set<String> MEANINGFUL = Set.of("basetype", "sfunc", "stype", "initcond", "finalfunc", "finalfunc_extra");
+  private static final Set<String> MEANINGFUL =
+      Set.of("basetype", "sfunc", "stype", "initcond", "finalfunc", "finalfunc_extra");
 
   /// They offer PostgreSQL other ways to compute the same result.
-  private static final Set<String> OPTIMIZATIONS = Set.of("sspace finalfunc_modify combinefunc serialfunc deserialfunc msfunc minvfunc mstype msspace mfinalfunc mfinalfunc_extra mfinalfunc_modify minitcond sortop parallel".split(" ", -1));
+  private static final Set<String> OPTIMIZATIONS =
+      Set.of(
+          "sspace finalfunc_modify combinefunc serialfunc deserialfunc msfunc minvfunc mstype msspace mfinalfunc mfinalfunc_extra mfinalfunc_modify minitcond sortop parallel"
+              .split(" ", -1));
 
   private final Schema schema;
   private final RoutineStatement.CreateAggregate create;
@@ -59,21 +63,38 @@ final class AggregateMaker {
     List<SqlType> all = Stream.concat(Stream.of(state), arguments.stream()).toList();
     Step transition = step("sfunc", all);
     if (!transition.result().equals(state)) {
-      throw new SqlError(SqlState.DATATYPE_MISMATCH, "return type of transition function %s is not %s".formatted(transition.function().name(), state));
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "return type of transition function %s is not %s"
+              .formatted(transition.function().name(), state));
     }
     String initial = text("initcond");
-    if (initial == null && transition.function().strict() && (arguments.isEmpty() || !Casts.isBinaryCoercible(arguments.getFirst(), state))) {
-      throw invalid("must not omit initial value when transition function is strict and transition type is not compatible with input type");
+    if (initial == null
+        && transition.function().strict()
+        && (arguments.isEmpty() || !Casts.isBinaryCoercible(arguments.getFirst(), state))) {
+      throw invalid(
+          "must not omit initial value when transition function is strict and transition type is not compatible with input type");
     }
     if (initial != null && !Polymorphism.isPolymorphic(state)) {
       var _ = TextFormats.read(state, -1, initial, schema.session());
     }
-    boolean extra = text("finalfunc_extra") instanceof String said && (Boolean) TextFormats.read(Types.BOOL, -1, said, schema.session());
-    Step finish = options.containsKey("finalfunc") ? step("finalfunc", extra ? all : List.of(state)) : null;
+    String said = text("finalfunc_extra");
+    boolean extra =
+        said != null && (Boolean) TextFormats.read(Types.BOOL, -1, said, schema.session());
+    Step finish =
+        options.containsKey("finalfunc") ? step("finalfunc", extra ? all : List.of(state)) : null;
     if (finish != null && extra && finish.function().strict()) {
       throw invalid("final function with extra arguments must not be declared STRICT");
     }
-    put(parameters, finish == null ? state : finish.result(), new AggregateDefinition(transition.function().id(), finish == null ? 0 : finish.function().id(), extra, state.declaredOid(), initial));
+    put(
+        parameters,
+        finish == null ? state : finish.result(),
+        new AggregateDefinition(
+            transition.function().id(),
+            finish == null ? 0 : finish.function().id(),
+            extra,
+            state.declaredOid(),
+            initial));
     return "CREATE AGGREGATE";
   }
 
@@ -83,21 +104,34 @@ final class AggregateMaker {
     } else if (MEANINGFUL.contains(option.name())) {
       options.put(option.name(), option);
     } else {
-      throw SqlError.unsupported("aggregate attribute \"%s\"".formatted(option.name()), option.at());
+      throw SqlError.unsupported(
+          "aggregate attribute \"%s\"".formatted(option.name()), option.at());
     }
   }
 
   private List<Parameter> parameters() {
     List<FunctionParameter> written = create.parameters();
     if (written == null) {
-      written = "any".equalsIgnoreCase(text("basetype")) ? List.of() : List.of(new FunctionParameter(create.at(), FunctionParameter.Mode.DEFAULT, null, name("basetype"), null, false));
+      written =
+          "any".equalsIgnoreCase(text("basetype"))
+              ? List.of()
+              : List.of(
+                  new FunctionParameter(
+                      create.at(),
+                      FunctionParameter.Mode.DEFAULT,
+                      null,
+                      name("basetype"),
+                      null,
+                      false));
     } else if (options.containsKey("basetype")) {
       throw invalid("basetype is redundant with aggregate input type specification");
     }
     if (Lists.any(written, FunctionParameter::orderedSet)) {
       throw SqlError.unsupported("a user-defined ordered-set aggregate", create.at());
     }
-    var like = new RoutineStatement.CreateFunction(create.at(), false, false, create.name(), written, null, List.of(), List.of(), null);
+    var like =
+        new RoutineStatement.CreateFunction(
+            create.at(), false, false, create.name(), written, null, List.of(), List.of(), null);
     List<Parameter> parameters = new FunctionMaker(schema, like).parameters();
     if (Lists.any(parameters, each -> each.mode().gives())) {
       throw SqlError.unsupported("an output argument of an aggregate", create.at());
@@ -110,7 +144,8 @@ final class AggregateMaker {
     if (state.category() == 'P' && !Polymorphism.isSupported(state)) {
       throw SqlError.unsupported("an aggregate state of type " + state, name("stype").at());
     }
-    if (Polymorphism.isPolymorphic(state) && !Lists.any(arguments, each -> Polymorphism.determines(each, state))) {
+    if (Polymorphism.isPolymorphic(state)
+        && !Lists.any(arguments, each -> Polymorphism.determines(each, state))) {
       throw invalid("cannot determine transition data type");
     }
     return state;
@@ -124,8 +159,18 @@ final class AggregateMaker {
     }
     return switch (given.value()) {
       case Option.TypeValue(TypeName name) -> name;
-      case Option.Text(String name) -> new TypeName(given.at(), false, new QualifiedName(given.at(), List.of(name)), false, List.of(), null, List.of());
-      case null, default -> throw new SqlError(SqlState.SYNTAX_ERROR, "argument of %s must be a name".formatted(option), given.at());
+      case Option.Text(String name) ->
+          new TypeName(
+              given.at(),
+              false,
+              new QualifiedName(given.at(), List.of(name)),
+              false,
+              List.of(),
+              null,
+              List.of());
+      case null, default ->
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR, "argument of %s must be a name".formatted(option), given.at());
     };
   }
 
@@ -137,15 +182,25 @@ final class AggregateMaker {
   private Step step(String option, List<SqlType> given) {
     List<String> name = name(option).name().parts();
     String signature = String.join(".", name) + Signatures.list(given);
-    Step step = schema.view().overloads(name).stream()
-        .filter(each -> each.kind() == Function.Kind.FUNCTION && each.arguments().size() == given.size())
-        .sorted(Comparator.comparingLong(each -> IntStream.range(0, given.size()).filter(i -> !each.arguments().get(i).equals(given.get(i))).count()))
-        .flatMap(each -> Stream.ofNullable(taking(each, given)))
-        .findFirst()
-        .orElseThrow(() -> new SqlError(SqlState.UNDEFINED_FUNCTION, "function %s does not exist".formatted(signature)));
+    Step step =
+        schema.view().overloads(name).stream()
+            .filter(each ->
+                each.kind() == Function.Kind.FUNCTION && each.arguments().size() == given.size())
+            .sorted(
+                Comparator.comparingLong(each ->
+                    IntStream.range(0, given.size())
+                        .filter(i -> !each.arguments().get(i).equals(given.get(i)))
+                        .count()))
+            .flatMap(each -> Stream.ofNullable(taking(each, given)))
+            .findFirst()
+            .orElseThrow(() ->
+                new SqlError(
+                    SqlState.UNDEFINED_FUNCTION,
+                    "function %s does not exist".formatted(signature)));
     Function function = step.function();
     if (function.returnsSet()) {
-      throw new SqlError(SqlState.DATATYPE_MISMATCH, "function %s returns a set".formatted(signature));
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "function %s returns a set".formatted(signature));
     }
     if (function.isOfUsers()) {
       schema.authority().require(Privilege.USAGE, schema.view().schemaOf(function));
@@ -162,21 +217,46 @@ final class AggregateMaker {
       return new Step(function, function.result());
     }
     return !Lists.any(given, Polymorphism::isPolymorphic)
-            && Polymorphism.solve(given, function.arguments(), function.result()) instanceof Polymorphism.Solution(var taken, SqlType result)
-            && IntStream.range(0, given.size()).allMatch(i -> Casts.isBinaryCoercible(given.get(i), taken.get(i)))
-        ? new Step(function, result) : null;
+            && Polymorphism.solve(given, function.arguments(), function.result())
+                instanceof Polymorphism.Solution(var taken, SqlType result)
+            && IntStream.range(0, given.size())
+                .allMatch(i -> Casts.isBinaryCoercible(given.get(i), taken.get(i)))
+        ? new Step(function, result)
+        : null;
   }
-
-  
 
   private void put(List<Parameter> parameters, SqlType result, AggregateDefinition definition) {
     int place = schema.view().schemaForNew(create.name().parts()).id();
     String name = create.name().last();
-    FunctionDescriptor old = schema.snapshot().routines().find(place, name, Lists.map(parameters, Parameter::type));
+    FunctionDescriptor old =
+        schema.snapshot().routines().find(place, name, Lists.map(parameters, Parameter::type));
     if (old != null && !create.orReplace()) {
-      throw new SqlError(SqlState.DUPLICATE_FUNCTION, "function \"%s\" already exists with same argument types".formatted(name));
+      throw new SqlError(
+          SqlState.DUPLICATE_FUNCTION,
+          "function \"%s\" already exists with same argument types".formatted(name));
     }
-    FunctionDescriptor made = new FunctionDescriptor(old == null ? schema.newId() : old.id(), place, name, parameters, result.declaredOid(), 0, false, FunctionDescriptor.Language.SQL, "", Function.Volatility.IMMUTABLE, false, Map.of(), FunctionDescriptor.Reach.NONE, Set.of(), old == null ? null : old.comment(), false, false, old != null && old.restricted(), FunctionMaker.isBuiltIn(name), definition);
+    FunctionDescriptor made =
+        new FunctionDescriptor(
+            old == null ? schema.newId() : old.id(),
+            place,
+            name,
+            parameters,
+            result.declaredOid(),
+            0,
+            false,
+            FunctionDescriptor.Language.SQL,
+            "",
+            Function.Volatility.IMMUTABLE,
+            false,
+            Map.of(),
+            FunctionDescriptor.Reach.NONE,
+            Set.of(),
+            old == null ? null : old.comment(),
+            false,
+            false,
+            old != null && old.restricted(),
+            FunctionMaker.isBuiltIn(name),
+            definition);
     if (old != null) {
       FunctionChecks.requireAlike(old, made);
     }

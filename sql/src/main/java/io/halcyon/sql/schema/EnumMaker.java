@@ -40,7 +40,7 @@ final class EnumMaker {
 
   String create(ObjectStatement.CreateType create) {
     if (!(create.body() instanceof EnumType(List<String> texts))) {
-      throw SqlError.unsupported("a type that is neither an enum nor composite", create.at());
+      throw SqlError.unsupported("a user-defined range, base or shell type", create.at());
     }
     String name = create.name().last();
     SchemaDescriptor place = schema.view().schemaForNew(create.name().parts());

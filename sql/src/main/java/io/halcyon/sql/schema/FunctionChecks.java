@@ -96,7 +96,11 @@ record FunctionChecks(Schema schema) {
   static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
     if (!old.kind().equals(made.kind())) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
-          .withDetail("\"%s\" is %s.".formatted(old.name(), old.aggregate() == null ? "a " + old.kind() : "an aggregate function"));
+          .withDetail(
+              "\"%s\" is %s."
+                  .formatted(
+                      old.name(),
+                      old.aggregate() == null ? "a " + old.kind() : "an aggregate function"));
     }
     if (old.result() != made.result()
         || old.rowsOf() != made.rowsOf()

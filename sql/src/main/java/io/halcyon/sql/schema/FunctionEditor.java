@@ -39,7 +39,8 @@ record FunctionEditor(Schema schema) {
   static boolean edits(ObjectKind kind) {
     return kind == ObjectKind.FUNCTION
         || kind == ObjectKind.PROCEDURE
-        || kind == ObjectKind.ROUTINE || kind == ObjectKind.AGGREGATE;
+        || kind == ObjectKind.ROUTINE
+        || kind == ObjectKind.AGGREGATE;
   }
 
   /// Returns the function that a statement speaks of.
@@ -114,9 +115,9 @@ record FunctionEditor(Schema schema) {
 
   String alter(RoutineStatement.AlterFunction alter) {
     FunctionDescriptor function = find(alter.routine());
-if (function.aggregate() != null) {
-throw isAggregate(function);
-}
+    if (function.aggregate() != null) {
+      throw isAggregate(function);
+    }
     FunctionAttributes said =
         new FunctionAttributes(schema, alter.attributes(), function, function.procedure());
     schema
@@ -130,7 +131,8 @@ throw isAggregate(function);
   }
 
   private static SqlError isAggregate(FunctionDescriptor function) {
-    return new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
+    return new SqlError(
+        SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
   }
 
   String comment(ObjectStatement.Comment comment) {
@@ -176,8 +178,8 @@ throw isAggregate(function);
       if (found == null) {
         schema.skipIf(drop.ifExists(), routines.missing(object));
       } else if (found.aggregate() != null && drop.kind() == ObjectKind.FUNCTION) {
-throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate functions.");
-} else {
+        throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate functions.");
+      } else {
         schema
             .consequences()
             .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
@@ -224,7 +226,8 @@ throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate function
         case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
         case TableDescriptor table ->
             dependents.addAll(removeUses(table, function, calls, cascade));
-        case FunctionDescriptor aggregate when aggregate.supportFunctions().contains(function.id()) -> {
+        case FunctionDescriptor aggregate
+            when aggregate.supportFunctions().contains(function.id()) -> {
           String described = "function " + schema.snapshot().routines().described(aggregate);
           if (cascade) {
             schema.cascadesTo(described);

@@ -101,7 +101,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         create.procedure(),
         attributes.definer,
         old != null && old.restricted(),
-        isBuiltIn(create.name().last()) && schema.storage().level() >= CatalogLevel.OVERLOADS, null);
+        isBuiltIn(create.name().last()) && schema.storage().level() >= CatalogLevel.OVERLOADS,
+        null);
   }
 
   private Language language(FunctionAttributes attributes) {

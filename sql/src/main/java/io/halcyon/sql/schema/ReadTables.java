@@ -102,14 +102,23 @@ public final class ReadTables {
           };
       for (Constraint constraint : constraints) {
         if (constraint.body() instanceof Constraint.ForeignKey key) {
-          table(key.table(), id -> user.requireOn(Privilege.REFERENCES, id, referenced(key, view.snapshot().table(id))));
+          table(
+              key.table(),
+              id ->
+                  user.requireOn(
+                      Privilege.REFERENCES, id, referenced(key, view.snapshot().table(id))));
         }
       }
     }
   }
 
   private static List<Integer> referenced(Constraint.ForeignKey key, TableDescriptor parent) {
-    return key.referenced().isEmpty() ? parent.primary().columns() : key.referenced().stream().flatMap(name -> Stream.ofNullable(parent.column(name))).map(ColumnDescriptor::id).toList();
+    return key.referenced().isEmpty()
+        ? parent.primary().columns()
+        : key.referenced().stream()
+            .flatMap(name -> Stream.ofNullable(parent.column(name)))
+            .map(ColumnDescriptor::id)
+            .toList();
   }
 
   private void domain(TableStatement.AlterTable alter) {

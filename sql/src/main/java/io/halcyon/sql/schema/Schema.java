@@ -187,7 +187,7 @@ public final class Schema {
           case TableStatement.AlterSequence alter -> new SequenceMaker(this).alter(alter);
           case RoutineStatement.CreateFunction create -> new FunctionMaker(this, create).run();
           case RoutineStatement.CreateAggregate create -> new AggregateMaker(this, create).run();
-case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
+          case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
           case RoutineStatement.CreateTrigger create -> new TriggerMaker(this).create(create);
           case RoutineStatement.CreatePolicy create -> new PolicyMaker(this).create(create);
           case RoutineStatement.AlterPolicy alter -> new PolicyMaker(this).alter(alter);

@@ -162,7 +162,9 @@ record TriggerMaker(Schema schema) {
     if (builtIn == null || !schema.view().madeFunctions(name).isEmpty()) {
       return function(create.function());
     }
-    if (!create.timing().equals("BEFORE") || !create.forEachRow() || events.contains(Event.DELETE)) {
+    if (!create.timing().equals("BEFORE")
+        || !create.forEachRow()
+        || events.contains(Event.DELETE)) {
       throw wrong(builtIn.name() + " must be fired BEFORE INSERT or UPDATE, FOR EACH ROW");
     }
     if (create.arguments().size() < 3) {

@@ -37,7 +37,7 @@ record ViewMaker(Schema schema) {
           SqlState.FEATURE_NOT_SUPPORTED,
           "views must not contain data-modifying statements in WITH");
     }
-    
+
     ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
     Literals literals = new Literals();
     List<OutputColumn> columns =
@@ -81,14 +81,16 @@ record ViewMaker(Schema schema) {
       schema.remark("view \"%s\" will be a temporary view".formatted(create.name().last()));
     }
     try {
-      return schema.schemaFor(create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
+      return schema.schemaFor(
+          create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
     } catch (SqlError e) {
       throw e.nowhere();
     }
   }
 
   /// Returns the view that the new one replaces; null if its name is free.
-  private @Nullable ViewDescriptor replaced(TableStatement.CreateView create, SchemaDescriptor place) {
+  private @Nullable ViewDescriptor replaced(
+      TableStatement.CreateView create, SchemaDescriptor place) {
     String name = create.name().last();
     Relation there = create.orReplace() ? schema.snapshot().relation(place.id(), name) : null;
     if (there instanceof ViewDescriptor view) {

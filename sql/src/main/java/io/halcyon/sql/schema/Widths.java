@@ -27,7 +27,9 @@ final class Widths {
         requireColumns(columns(each.now()));
       }
       if (each.now() instanceof TableDescriptor table && table.nextColumn() > RowVersions.FIELD) {
-        throw new SqlError(SqlState.TOO_MANY_COLUMNS, "table \"%s\" has used up its column numbers".formatted(table.name()));
+        throw new SqlError(
+            SqlState.TOO_MANY_COLUMNS,
+            "table \"%s\" has used up its column numbers".formatted(table.name()));
       }
       if (widestIndex(each.now()) > Math.max(INDEX_COLUMNS_MAX, widestIndex(each.old()))) {
         throw new SqlError(

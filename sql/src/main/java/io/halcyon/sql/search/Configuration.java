@@ -116,11 +116,11 @@ public enum Configuration {
 
   /// Returns that of several texts, between which no phrase is found.
   public TsVector vector(List<String> texts) {
-return vector(texts, 1);
-}
+    return vector(texts, 1);
+  }
 
-/// @param gap how many positions are left out between two texts
-public TsVector vector(List<String> texts, int gap) {
+  /// @param gap how many positions are left out between two texts
+  public TsVector vector(List<String> texts, int gap) {
     TsVector.Builder vector = new TsVector.Builder();
     int passed = 0;
     for (String text : texts) {

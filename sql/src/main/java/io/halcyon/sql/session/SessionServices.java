@@ -76,12 +76,13 @@ public interface SessionServices {
   /// As {@link #may}, of a column; null if the table has none of that number.
   ///
   /// @param column name or `attnum`; null for any
-  default @Nullable Boolean mayOnColumn(@Nullable Object role, Object table, @Nullable Object column, String privileges) {
+  default @Nullable Boolean mayOnColumn(
+      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
     throw SqlError.unsupported("a question about privileges outside of a session");
   }
 
   /// Returns `xmin` or `xmax` of a row, given its stored value.
-  default long rowVersion(Bytes stored, boolean xmax) {
+  default long rowVersion(long table, Bytes stored, boolean xmax) {
     throw SqlError.unsupported("a system column outside of a session");
   }
 

@@ -257,7 +257,7 @@ final class SessionStatements {
         session.engine().names().forgetSequenceValues();
         session.settings().resetAll();
         session.settings().reset(SetRole.AUTHORIZATION);
-session.settings().reset(SetRole.SETTING);
+        session.settings().reset(SetRole.SETTING);
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();
       }

@@ -130,7 +130,8 @@ public final class Settings {
     String sessionUser = get(SetRole.AUTHORIZATION);
     String current = role.equals(SetRole.NONE) ? sessionUser : role;
     boolean itself = current.equals(user) && sessionUser.equals(user);
-    return new Acting(current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
+    return new Acting(
+        current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
   }
 
   /// Has a function do its work on somebody's behalf, whatever the role is.
@@ -167,7 +168,8 @@ public final class Settings {
     if (pinned != null && SetRole.isIdentity(name)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
-          "cannot set parameter \"%s\" within security-definer function".formatted(canonical(name)));
+          "cannot set parameter \"%s\" within security-definer function"
+              .formatted(canonical(name)));
     }
     SettingBounds.require(values, name, value);
     memory.grow(SettingMemory.places(2) + SettingMemory.of(name) + SettingMemory.of(value));
@@ -212,7 +214,7 @@ public final class Settings {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
-    
+
     put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
   }
 
@@ -280,8 +282,7 @@ public final class Settings {
   void resetAll() {
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
     changing()
-        .replaceAll(
-            (name, now) -> SetRole.isIdentity(name) ? now : initial.getOrDefault(name, ""));
+        .replaceAll((name, now) -> SetRole.isIdentity(name) ? now : initial.getOrDefault(name, ""));
   }
 
   /// A transaction begins.

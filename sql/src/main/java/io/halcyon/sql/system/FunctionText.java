@@ -125,7 +125,8 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) impl
   @Override
   public String definition() {
     if (function.aggregate() != null) {
-      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
     }
     String quote = "$" + function.kind();
     while (function.body().contains(quote)) {

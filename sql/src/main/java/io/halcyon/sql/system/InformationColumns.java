@@ -68,18 +68,20 @@ final class InformationColumns {
       }
     }
     Authority user = Authority.of(catalog, session);
-for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
+    for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
-        Lists.filter(SystemTexts.visible(table), each -> Shown.isColumnFor(user, table.id(), each.id())).forEach(column -> column(table, column));
+        Lists.filter(
+                SystemTexts.visible(table), each -> Shown.isColumnFor(user, table.id(), each.id()))
+            .forEach(column -> column(table, column));
       }
       if (descriptor instanceof ViewDescriptor view) {
         String schema = catalog.schemaName(view.schema());
         Updatable updatable = Updatable.of(view.id(), catalog, session);
         for (int i = 0; i < view.columns().size(); i++) {
           if (!Shown.isColumnFor(user, view.id(), i + 1)) {
-continue;
-}
-SqlType type = catalog.type(view.types().get(i));
+            continue;
+          }
+          SqlType type = catalog.type(view.types().get(i));
           column(schema, view.name(), view.columns().get(i), i + 1, type, view.modifiers().get(i));
           var _ = rows.set("is_updatable", updatable.takes(i) ? "YES" : "NO");
         }

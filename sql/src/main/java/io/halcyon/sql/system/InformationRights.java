@@ -15,10 +15,9 @@ import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 import java.util.Objects;
 
-/// Roles and privileges on tables and columns in `information_schema`, as far as they concern the user's own
-/// roles. Stateless.
+/// Roles and privileges on tables and columns in `information_schema`, as far as they concern the
+/// user's own roles. Stateless.
 final class InformationRights {
-  
 
   private InformationRights() {}
 
@@ -27,8 +26,8 @@ final class InformationRights {
         SystemTable.of("information_schema.enabled_roles", InformationRights::enabled),
         SystemTable.of("information_schema.applicable_roles", InformationRights::applicable),
         new PrivilegeView(false, true).named("table_privileges"),
- new PrivilegeView(false, false).named("role_table_grants"),
- new PrivilegeView(true, true).named("column_privileges"));
+        new PrivilegeView(false, false).named("role_table_grants"),
+        new PrivilegeView(true, true).named("column_privileges"));
   }
 
   private static List<RoleDescriptor> own(CatalogSnapshot catalog, SessionContext session) {
@@ -65,7 +64,9 @@ final class InformationRights {
         boolean stored = object instanceof TableDescriptor table && table.materialized() == null;
         if (stored || object instanceof ViewDescriptor) {
           for (Acl.Item item : items((Relation) object, catalog)) {
-            if (enabled.contains(item.grantee()) || enabled.contains(item.grantor()) || (withPublic && item.grantee() == RoleDescriptor.PUBLIC.id())) {
+            if (enabled.contains(item.grantee())
+                || enabled.contains(item.grantor())
+                || (withPublic && item.grantee() == RoleDescriptor.PUBLIC.id())) {
               add((Relation) object, item, catalog, session, rows);
             }
           }
@@ -79,24 +80,45 @@ final class InformationRights {
         return Lists.filter(all, each -> each.column() == AclEntry.WHOLE);
       }
       return table.numberedColumns().keySet().stream()
-          .flatMap(column -> all.stream()
-              .filter(each -> Acl.OF_COLUMNS.contains(each.privilege()) && (each.column() == AclEntry.WHOLE || each.column() == column))
-              .map(each -> new Acl.Item(each.grantee(), each.grantor(), column, each.privilege(), each.grantable())))
+          .flatMap(column ->
+              all.stream()
+                  .filter(each ->
+                      Acl.OF_COLUMNS.contains(each.privilege())
+                          && (each.column() == AclEntry.WHOLE || each.column() == column))
+                  .map(each ->
+                      new Acl.Item(
+                          each.grantee(),
+                          each.grantor(),
+                          column,
+                          each.privilege(),
+                          each.grantable())))
           .distinct()
           .toList();
     }
 
-    private void add(Relation table, Acl.Item item, CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    private void add(
+        Relation table,
+        Acl.Item item,
+        CatalogSnapshot catalog,
+        SessionContext session,
+        SystemRows rows) {
       boolean grantable = item.grantable() || catalog.owner(table.id()).id() == item.grantee();
-      var _ = rows.next()
-          .set("grantor", Rights.roleName(item.grantor(), catalog, session))
-          .set("grantee", Objects.requireNonNullElse(Rights.roleName(item.grantee(), catalog, session), "PUBLIC"))
-          .set("table_catalog", session.database())
-          .set("table_schema", catalog.schemaName(table.schema()))
-          .set("table_name", table.name())
-          .set("privilege_type", item.privilege().name())
-          .set("is_grantable", grantable ? "YES" : "NO");
-      var _ = ofColumns ? rows.set("column_name", table.numberedColumns().get(item.column())) : rows.set("with_hierarchy", item.privilege() == Privilege.SELECT ? "YES" : "NO");
+      var _ =
+          rows.next()
+              .set("grantor", Rights.roleName(item.grantor(), catalog, session))
+              .set(
+                  "grantee",
+                  Objects.requireNonNullElse(
+                      Rights.roleName(item.grantee(), catalog, session), "PUBLIC"))
+              .set("table_catalog", session.database())
+              .set("table_schema", catalog.schemaName(table.schema()))
+              .set("table_name", table.name())
+              .set("privilege_type", item.privilege().name())
+              .set("is_grantable", grantable ? "YES" : "NO");
+      var _ =
+          ofColumns
+              ? rows.set("column_name", table.numberedColumns().get(item.column()))
+              : rows.set("with_hierarchy", item.privilege() == Privilege.SELECT ? "YES" : "NO");
     }
   }
 }

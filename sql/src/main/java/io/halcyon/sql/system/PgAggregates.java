@@ -19,23 +19,39 @@ final class PgAggregates {
       add(rows, function, new AggregateDefinition(0, 0, false, INTERNAL_TYPE, null));
     }
     for (FunctionDescriptor function : catalog.routines().all()) {
-      if (function.aggregate() instanceof AggregateDefinition definition) {
+      AggregateDefinition definition = function.aggregate();
+      if (definition != null) {
         add(rows, catalog.routines().of(function.id()).signature(), definition);
       }
     }
   }
 
   private static void add(SystemRows rows, Function function, AggregateDefinition definition) {
-    String kind = switch (function.kind()) {
-      case ORDERED_SET_AGGREGATE -> "o";
-      case HYPOTHETICAL_SET_AGGREGATE -> "h";
-      default -> "n";
-    };
-    var _ = rows.next().set("aggfnoid", function.id()).set("aggkind", kind).set("aggnumdirectargs", function.directArguments())
-        .set("aggtransfn", definition.transition()).set("aggfinalfn", definition.finish()).set("aggfinalextra", definition.finishExtra())
-        .set("aggtranstype", definition.stateType()).set("agginitval", definition.initial()).set("aggmfinalextra", false)
-        .all("r", "aggfinalmodify", "aggmfinalmodify")
-        .all(0, "aggcombinefn", "aggserialfn", "aggdeserialfn", "aggsortop", "aggtransspace")
-        .all(0, "aggmtransfn", "aggminvtransfn", "aggmfinalfn", "aggmtranstype", "aggmtransspace");
+    String kind =
+        switch (function.kind()) {
+          case ORDERED_SET_AGGREGATE -> "o";
+          case HYPOTHETICAL_SET_AGGREGATE -> "h";
+          default -> "n";
+        };
+    var _ =
+        rows.next()
+            .set("aggfnoid", function.id())
+            .set("aggkind", kind)
+            .set("aggnumdirectargs", function.directArguments())
+            .set("aggtransfn", definition.transition())
+            .set("aggfinalfn", definition.finish())
+            .set("aggfinalextra", definition.finishExtra())
+            .set("aggtranstype", definition.stateType())
+            .set("agginitval", definition.initial())
+            .set("aggmfinalextra", false)
+            .all("r", "aggfinalmodify", "aggmfinalmodify")
+            .all(0, "aggcombinefn", "aggserialfn", "aggdeserialfn", "aggsortop", "aggtransspace")
+            .all(
+                0,
+                "aggmtransfn",
+                "aggminvtransfn",
+                "aggmfinalfn",
+                "aggmtranstype",
+                "aggmtransspace");
   }
 }

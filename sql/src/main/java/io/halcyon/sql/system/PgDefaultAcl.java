@@ -75,9 +75,13 @@ final class PgDefaultAcl {
     List<Acl.Item> items = new ArrayList<>();
     for (RoleDescriptor role : catalog.roles()) {
       for (Privilege privilege : scope.kind().privileges()) {
-        var plain = new DefaultPrivilege(scope.owner(), scope.schema(), scope.kind(), privilege, false, false);
+        var plain =
+            new DefaultPrivilege(
+                scope.owner(), scope.schema(), scope.kind(), privilege, false, false);
         boolean grantable = role.defaults().contains(plain.with(true, false));
-        boolean builtIn = plain.isBuiltInFor(role.id(), catalog) && !role.defaults().contains(plain.with(false, true));
+        boolean builtIn =
+            plain.isBuiltInFor(role.id(), catalog)
+                && !role.defaults().contains(plain.with(false, true));
         if (grantable || builtIn || role.defaults().contains(plain)) {
           items.add(new Acl.Item(role.id(), scope.owner(), AclEntry.WHOLE, privilege, grantable));
         }

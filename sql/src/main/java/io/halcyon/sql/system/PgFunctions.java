@@ -38,7 +38,7 @@ final class PgFunctions {
     return List.of(
         SystemTable.of("pg_catalog.pg_proc", PgFunctions::functions),
         SystemTable.of("pg_catalog.pg_aggregate", PgAggregates::fill),
-SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
+        SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
         SystemTable.of("information_schema.routines", PgFunctions::routines),
         SystemTable.of("information_schema.parameters", PgFunctions::parameters),
         SystemTable.of("pg_catalog.pg_operator", PgFunctions::operators),
@@ -48,7 +48,8 @@ SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
   private static boolean works(Function function) {
     return function.isAggregate()
         || function.kind() == Function.Kind.WINDOW
-        || Kernels.has(function) || BuiltInTriggers.has(function.id());
+        || Kernels.has(function)
+        || BuiltInTriggers.has(function.id());
   }
 
   private static void functions(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -100,9 +101,9 @@ SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
             .set("proconfig", DatabaseRows.config(function.settings()))
             .set("prosrc", function.body());
-if (function.aggregate() != null) {
-var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggregate_dummy");
-}
+    if (function.aggregate() != null) {
+      var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggregate_dummy");
+    }
   }
 
   private static String letter(Mode mode) {
@@ -135,7 +136,9 @@ var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggrega
               .all(catalog.schemaName(function.schema()), "specific_schema", "routine_schema")
               .set("specific_name", function.name() + "_" + function.id())
               .set("routine_name", function.name())
-              .set("routine_type", function.aggregate() != null ? null : function.kind().toUpperCase(Locale.ROOT))
+              .set(
+                  "routine_type",
+                  function.aggregate() != null ? null : function.kind().toUpperCase(Locale.ROOT))
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())

@@ -152,7 +152,7 @@ final class PgRelations {
             SqlType type = catalog.type(view.types().get(i));
             String name = view.columns().get(i);
             attribute(rows, view.id(), name, type, i + 1, view.modifiers().get(i));
-var _ = rows.set("attacl", Rights.grantedOnColumn(view.id(), i + 1, catalog, session));
+            var _ = rows.set("attacl", Rights.grantedOnColumn(view.id(), i + 1, catalog, session));
           }
         }
         case SequenceDescriptor sequence -> columns(rows, catalog.described(sequence));
@@ -182,12 +182,13 @@ var _ = rows.set("attacl", Rights.grantedOnColumn(view.id(), i + 1, catalog, ses
   }
 
   /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.
-  private static void columns(SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
+  private static void columns(
+      SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
     BitSet shown = new BitSet();
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
       column(rows, table, column);
       var _ = rows.set("attacl", Rights.grantedOnColumn(table.id(), column.id(), catalog, session));
-shown.set(column.id());
+      shown.set(column.id());
     }
     for (int number = shown.nextClearBit(1);
         number < shown.length();

@@ -56,7 +56,9 @@ final class PgStatistics {
           && user.mayOnAnyColumn(Privilege.SELECT, table.id())) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {
           ColumnStatistics found = known.columns().get(column.id());
-          if (found != null && found.type().equals(column.sqlType()) && user.mayOnColumn(Privilege.SELECT, table.id(), column.id())) {
+          if (found != null
+              && found.type().equals(column.sqlType())
+              && user.mayOnColumn(Privilege.SELECT, table.id(), column.id())) {
             var _ =
                 rows.next()
                     .set("schemaname", catalog.schemaName(table.schema()))

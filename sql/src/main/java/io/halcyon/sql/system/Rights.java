@@ -71,7 +71,7 @@ public final class Rights {
   static @Nullable SqlArray granted(
       DatabaseDescriptor database, CatalogSnapshot catalog, SessionContext session) {
     return granted(database.id(), "d", catalog, session);
-}
+  }
 
   /// Returns the privileges on a function; null if they are those of a new one.
   static @Nullable SqlArray granted(
@@ -80,24 +80,40 @@ public final class Rights {
   }
 
   /// Returns the privileges on a column; null if there are none.
-  static @Nullable SqlArray grantedOnColumn(int relation, int column, CatalogSnapshot catalog, SessionContext session) {
-    List<String> items = Acl.hasEntries(catalog, relation) ? ofColumn(relation, column, catalog, session) : List.of();
+  static @Nullable SqlArray grantedOnColumn(
+      int relation, int column, CatalogSnapshot catalog, SessionContext session) {
+    List<String> items =
+        Acl.hasEntries(catalog, relation)
+            ? ofColumn(relation, column, catalog, session)
+            : List.of();
     return items.isEmpty() ? null : SqlArray.of(Types.TEXT, items);
   }
 
-  private static List<String> ofColumn(int object, int column, CatalogSnapshot catalog, SessionContext session) {
-    return items(Lists.filter(Acl.of(catalog, object).items(), each -> each.column() == column), catalog, session);
+  private static List<String> ofColumn(
+      int object, int column, CatalogSnapshot catalog, SessionContext session) {
+    return items(
+        Lists.filter(Acl.of(catalog, object).items(), each -> each.column() == column),
+        catalog,
+        session);
   }
 
   /// Returns an `aclitem` for each pair of grantee and grantor.
   static List<String> items(List<Acl.Item> all, CatalogSnapshot catalog, SessionContext session) {
     Map<List<Integer>, List<Acl.Item>> pairs = new LinkedHashMap<>();
-    all.forEach(each -> pairs.computeIfAbsent(List.of(each.grantee(), each.grantor()), _ -> new ArrayList<>()).add(each));
+    all.forEach(each ->
+        pairs
+            .computeIfAbsent(List.of(each.grantee(), each.grantor()), _ -> new ArrayList<>())
+            .add(each));
     List<String> items = new ArrayList<>();
-    pairs.forEach((pair, held) -> items.add(AclText.item(
-        Objects.requireNonNullElse(roleName(pair.getFirst(), catalog, session), ""),
-        held.stream().sorted(Comparator.comparing(Acl.Item::privilege)).map(each -> each.privilege().letter + (each.grantable() ? "*" : "")).collect(Collectors.joining()),
-        String.valueOf(roleName(pair.getLast(), catalog, session)))));
+    pairs.forEach((pair, held) ->
+        items.add(
+            AclText.item(
+                Objects.requireNonNullElse(roleName(pair.getFirst(), catalog, session), ""),
+                held.stream()
+                    .sorted(Comparator.comparing(Acl.Item::privilege))
+                    .map(each -> each.privilege().letter + (each.grantable() ? "*" : ""))
+                    .collect(Collectors.joining()),
+                String.valueOf(roleName(pair.getLast(), catalog, session)))));
     return items;
   }
 

@@ -27,7 +27,8 @@ enum Shown {
 
   /// @param column its `attnum`
   static boolean isColumnFor(Authority user, int relation, int column) {
-    return user.owns(relation) || Lists.any(Acl.OF_COLUMNS, each -> user.mayOnColumn(each, relation, column));
+    return user.owns(relation)
+        || Lists.any(Acl.OF_COLUMNS, each -> user.mayOnColumn(each, relation, column));
   }
 
   /// Returns the objects of which it is shown to a session's user.

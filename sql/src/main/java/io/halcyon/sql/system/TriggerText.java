@@ -56,7 +56,13 @@ record TriggerText(Relation table, TriggerDescriptor trigger) {
         .map(word -> "'" + word.replace("'", "''") + "'")
         .collect(
             Collectors.joining(
-                ", ", "EXECUTE FUNCTION " + (BuiltInTriggers.has(function.id()) ? function.name() : new FunctionText(function, reader).name()) + "(", ")"));
+                ", ",
+                "EXECUTE FUNCTION "
+                    + (BuiltInTriggers.has(function.id())
+                        ? function.name()
+                        : new FunctionText(function, reader).name())
+                    + "(",
+                ")"));
   }
 
   /// Returns the statement that would make it.

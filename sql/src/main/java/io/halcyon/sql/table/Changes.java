@@ -73,13 +73,14 @@ public final class Changes {
   /// @param catalog as the transaction sees it at the moment
   /// @param layouts of the tables of that catalog
   /// @param rowVersion that the transaction writes rows with
-public Changes(
+  public Changes(
       StorageTransaction transaction,
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       StoredTables tables,
       Isolation isolation,
-      Deferrals deferrals, IntSupplier rowVersion) {
+      Deferrals deferrals,
+      IntSupplier rowVersion) {
     this.transaction = transaction;
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new HeldWrites(transaction, tables, prefetches, rowVersion);
@@ -275,12 +276,15 @@ public Changes(
     seeLatest();
   }
 
-  /// Returns rows that were just written, with the column from which `RETURNING` reads their versions.
+  /// Returns rows that were just written, with the column from which `RETURNING` reads their
+  /// versions.
   ///
   /// @param conflicted whether `ON CONFLICT` has updated them
   public Batch withVersions(Batch rows, boolean conflicted) {
     List<Vector> columns = new ArrayList<>(rows.columns());
-    columns.add(Vector.repeat(Carrier.OBJECT, RowVersions.written(writes.rowVersion(), conflicted), rows.size()));
+    columns.add(
+        Vector.repeat(
+            Carrier.OBJECT, RowVersions.written(writes.rowVersion(), conflicted), rows.size()));
     return new Batch(rows.size(), columns);
   }
 

@@ -247,7 +247,10 @@ final class EntryLayout {
 
   /// The same, with a version if it is the row itself.
   byte[] value(@Nullable Object[] row, byte @Nullable [] before, int version) {
-    byte[] value = index.inverted() ? NO_VALUE : codec.encode(row, stored, before, index.primary() ? version : RowVersions.NONE);
+    byte[] value =
+        index.inverted()
+            ? NO_VALUE
+            : codec.encode(row, stored, before, index.primary() ? version : RowVersions.NONE);
     if (value.length > StoredKey.VALUE_BYTES_MAX && !index.primary() && !table.temporary()) {
       throw new SqlError(
           SqlState.PROGRAM_LIMIT_EXCEEDED,

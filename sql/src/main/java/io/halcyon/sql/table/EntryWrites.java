@@ -37,10 +37,10 @@ interface EntryWrites {
   /// Returns whether rows may have {@linkplain ValuesApart values apart} yet.
   boolean mayHaveValuesApart();
 
-/// Returns the version that rows are written with.
-default int rowVersion() {
-return RowVersions.NONE;
-}
+  /// Returns the version that rows are written with.
+  default int rowVersion() {
+    return RowVersions.NONE;
+  }
 
   /// Returns whether keys need not be read, since it is left to the commit to find them absent.
   default boolean presumeVacant(List<Wanted> keys) {

@@ -19,7 +19,7 @@ final class HeldWrites implements EntryWrites {
   private final StoredTables tables;
   private final Presumed presumed;
   private final Prefetches prefetches;
-private final IntSupplier rowVersion;
+  private final IntSupplier rowVersion;
   private @Nullable SpillingMap held;
   private ValueRoom room = ValueRoom.ANY;
 
@@ -53,8 +53,12 @@ private final IntSupplier rowVersion;
     }
   }
 
-  HeldWrites(StorageTransaction transaction, StoredTables tables, Prefetches prefetches, IntSupplier rowVersion) {
-this.rowVersion = rowVersion;
+  HeldWrites(
+      StorageTransaction transaction,
+      StoredTables tables,
+      Prefetches prefetches,
+      IntSupplier rowVersion) {
+    this.rowVersion = rowVersion;
     this.prefetches = prefetches;
     this.transaction = transaction;
     this.tables = tables;
@@ -198,10 +202,10 @@ this.rowVersion = rowVersion;
     return transaction.hasValuesApart();
   }
 
-@Override
-public int rowVersion() {
-return rowVersion.getAsInt();
-}
+  @Override
+  public int rowVersion() {
+    return rowVersion.getAsInt();
+  }
 
   @Override
   public void givingUp(List<byte[]> keys) {

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 public final class Presumed {
   private final StorageTransaction transaction;
   private final IntSupplier rowVersion;
-private boolean allowed;
+  private boolean allowed;
   private boolean patched;
   private @Nullable UpdatePushdown returning;
   private List<Wanted> vacant = List.of();
 
   Presumed(StorageTransaction transaction, IntSupplier rowVersion) {
-this.rowVersion = rowVersion;
+    this.rowVersion = rowVersion;
     this.transaction = transaction;
   }
 

@@ -44,7 +44,8 @@ record ReferenceCheck(
             layouts,
             tables,
             TransactionMode.Isolation.SERIALIZABLE,
-            new Deferrals(() -> MemoryBudget.alone(0)), () -> RowVersions.NONE);
+            new Deferrals(() -> MemoryBudget.alone(0)),
+            () -> RowVersions.NONE);
     checks.statement(context);
     checks.checkForeignKey(child, key, rows);
     checks.statementEnded();

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// | 5 | varint of a length, and bytes as {@link ValueCodec} makes them |
 /// | 7 | varint of a length, and the name under which these bytes are {@linkplain ValuesApart apart} |
 ///
-/// The format is 02 if a field is of kind 7. A row may end with its {@linkplain RowVersions version}.
+/// The format is 02 if a field is of kind 7. A row may end with its {@linkplain RowVersions
+/// version}.
 ///
 /// A column without a field is NULL, or has the value that rows are given which were stored before
 /// it was added. Fields of unknown columns can be skipped; those of columns that are newer than
@@ -112,7 +113,7 @@ final class RowCodec {
         last = id;
       }
     }
-RowVersions.append(version, last, out);
+    RowVersions.append(version, last, out);
     return out.toBytes();
   }
 
@@ -168,7 +169,7 @@ RowVersions.append(version, last, out);
   }
 
   /// @return the id of the last field that was written
-private long keepNewer(byte[] before, int last, ByteSink out) {
+  private long keepNewer(byte[] before, int last, ByteSink out) {
     long written = last;
     for (StoredFields field = new StoredFields(before);
         field.id() != StoredFields.END;
@@ -181,7 +182,7 @@ private long keepNewer(byte[] before, int last, ByteSink out) {
         written = field.copyTo(out, written);
       }
     }
-return written;
+    return written;
   }
 
   /// Returns the ordinal of a column; -1 if this version of the table has none of that id.

@@ -2,24 +2,22 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The version of a stored row, which SQL shows as `xmin`: a number that the writing transaction has
-/// drawn. It is the row's last field, under an id that no column has, so readers skip it and a
-/// {@link RowPatch} replaces it like any other. The commit timestamp would not do: `RETURNING` needs
-/// the version before the commit. Thread-safe.
+/// The version of a stored row, which SQL shows as `xmin`: a number that the writing transaction
+/// has drawn. It is the row's last field, under an id that no column has, so readers skip it and a
+/// {@link RowPatch} replaces it like any other. The commit timestamp would not do: `RETURNING`
+/// needs the version before the commit. Thread-safe.
 public final class RowVersions {
   /// In place of a version: rows are written without one.
   public static final int NONE = 0;
 
   /// The greatest id whose field has a head of three bytes.
   public static final int FIELD = (1 << 18) - 1;
-
-  /// What a row without a version shows: PostgreSQL's ID of frozen rows.
-  private static final long FROZEN = 2;
 
   /// From here on all versions take five bytes.
   private static final int FIRST = 1 << 27;
@@ -53,7 +51,7 @@ public final class RowVersions {
   public static Bytes written(int version, boolean conflicted) {
     ByteSink out = new ByteSink();
     out.octet(RowCodec.FORMAT);
-    int shown = version == NONE ? (int) FROZEN : version;
+    int shown = version == NONE ? FIRST : version;
     append(shown, 0, out);
     if (conflicted) {
       RowCodec.field(1 << 3, Types.INT4, shown, null, out);
@@ -61,14 +59,22 @@ public final class RowVersions {
     return new Bytes(out.toBytes());
   }
 
-  /// Returns `xmin` or `xmax` of a stored row.
-  public static long systemColumn(Bytes stored, boolean xmax) {
-    int id = xmax ? FIELD + 1 : FIELD;
+  /// A row without a version shows its table's storage number. Bulk loads and online rewrites store
+  /// no versions, but each writes under a new number.
+  public static long xmin(Bytes stored, TableDescriptor table) {
+    return field(stored, FIELD, table.storage() & Integer.MAX_VALUE);
+  }
+
+  public static long xmax(Bytes stored) {
+    return field(stored, FIELD + 1, 0);
+  }
+
+  private static long field(Bytes stored, int id, long absent) {
     StoredFields field = new StoredFields(stored.array());
     while (field.id() < id) {
       field.next();
     }
-    return field.id() == id ? field.payload().signed() : xmax ? 0 : FROZEN;
+    return field.id() == id ? field.payload().signed() : absent;
   }
 
   /// Returns whether two stored rows differ in nothing but their versions.

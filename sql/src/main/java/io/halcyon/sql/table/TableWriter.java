@@ -106,7 +106,10 @@ final class TableWriter {
         byte[] key = ofIndex.keys().get(row);
         if (key != null) {
           EntryLayout index = ofIndex.entries().layout();
-          index.apart().write(key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
+          index
+              .apart()
+              .write(
+                  key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
         }
       }
     }

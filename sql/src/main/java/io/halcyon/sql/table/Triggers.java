@@ -207,7 +207,13 @@ public final class Triggers {
   private Done before(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
-        Lists.filter(of(table, event, assigned, true), each -> each.before() && (event != Event.UPDATE || !BuiltInTriggers.has(each.function()) || new TsVectorTrigger(table, each).readsAny(assigned)));
+        Lists.filter(
+            of(table, event, assigned, true),
+            each ->
+                each.before()
+                    && (event != Event.UPDATE
+                        || !BuiltInTriggers.has(each.function())
+                        || new TsVectorTrigger(table, each).readsAny(assigned)));
     if (triggers.isEmpty()) {
       return new Done(null, rows);
     }
@@ -358,9 +364,9 @@ public final class Triggers {
     if (!holds(trigger, table, old, now)) {
       return given;
     }
-if (BuiltInTriggers.has(trigger.function())) {
-return new TsVectorTrigger(table, trigger).apply(given);
-}
+    if (BuiltInTriggers.has(trigger.function())) {
+      return new TsVectorTrigger(table, trigger).apply(given);
+    }
     if (!(call(firing(trigger, event, table, old, now)) instanceof Object[] returned)) {
       return null;
     }

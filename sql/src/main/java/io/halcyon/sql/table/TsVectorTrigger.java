@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `tsvector_update_trigger` and `tsvector_update_trigger_column` (PostgreSQL's manual, 12.4.3). The
-/// arguments name the target column, the configuration or its column, and the text columns.
+/// `tsvector_update_trigger` and `tsvector_update_trigger_column` (PostgreSQL's manual, 12.4.3).
+/// The arguments name the target column, the configuration or its column, and the text columns.
 record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
   /// Returns whether an update assigns to any of the text columns.
   boolean readsAny(Set<Integer> assigned) {
@@ -36,30 +36,45 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
   }
 
   private List<Integer> sources() {
-    return trigger.arguments().stream().skip(2).map(name -> column("", name, "a character", Types.TEXT)).toList();
+    return trigger.arguments().stream()
+        .skip(2)
+        .map(name -> column("", name, "a character", Types.TEXT))
+        .toList();
   }
 
   private Configuration configuration(@Nullable Object[] row) {
     String name = trigger.arguments().get(1);
     if (trigger.function() == BuiltInTriggers.TSVECTOR_UPDATE) {
       if (QuotedName.parts(name).size() < 2) {
-        throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "text search configuration name \"%s\" must be schema-qualified".formatted(name));
+        throw new SqlError(
+            SqlState.INVALID_PARAMETER_VALUE,
+            "text search configuration name \"%s\" must be schema-qualified".formatted(name));
       }
       return Configuration.named(name);
     }
-    if (row[column("configuration ", name, "regconfig", Objects.requireNonNull(Types.find("regconfig")))] instanceof Long oid) {
+    if (row[
+            column(
+                "configuration ",
+                name,
+                "regconfig",
+                Objects.requireNonNull(Types.find("regconfig")))]
+        instanceof Long oid) {
       return Configuration.of(oid);
     }
-    throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "configuration column \"%s\" must not be null".formatted(name));
+    throw new SqlError(
+        SqlState.NULL_VALUE_NOT_ALLOWED,
+        "configuration column \"%s\" must not be null".formatted(name));
   }
 
   private int column(String role, String name, String typeName, SqlType type) {
     ColumnDescriptor column = table.column(name);
     if (column == null) {
-      throw new SqlError(SqlState.UNDEFINED_COLUMN, "%scolumn \"%s\" does not exist".formatted(role, name));
+      throw new SqlError(
+          SqlState.UNDEFINED_COLUMN, "%scolumn \"%s\" does not exist".formatted(role, name));
     }
     if (!Casts.isBinaryCoercible(column.sqlType(), type)) {
-      throw new SqlError(SqlState.DATATYPE_MISMATCH, "column \"%s\" is not of %s type".formatted(name, typeName));
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "column \"%s\" is not of %s type".formatted(name, typeName));
     }
     return table.ordinal(column.id());
   }

@@ -233,7 +233,8 @@ public final class BinaryFormats {
       case "timestamp", "timestamptz" -> BinaryTimes.timestamp(in);
       case "float4" -> (double) in.getFloat();
       case "float8" -> in.getDouble();
-      case "oid", "xid",
+      case "oid",
+          "xid",
           "regclass",
           "regtype",
           "regproc",

@@ -31,9 +31,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A time zone with daylight saving time, given as a POSIX rule such as `CET-1CEST,M3.5.0,M10.5.0/3`
-/// (PostgreSQL's manual, B.5). The JDK makes a `ZoneId` only of registered rules, and never forgets
-/// any, so their number is bounded. Immutable.
+/// A time zone with daylight saving time, given as a POSIX rule such as
+/// `CET-1CEST,M3.5.0,M10.5.0/3` (PostgreSQL's manual, B.5). The JDK makes a `ZoneId` only of
+/// registered rules, and never forgets any, so their number is bounded. Immutable.
 public final class PosixZone extends ZoneRulesProvider {
   private static final String PREFIX = "Posix/";
   private static final int ZONES_MAX = 4_096;
@@ -45,8 +45,11 @@ public final class PosixZone extends ZoneRulesProvider {
 
   private static final String NAME = "([A-Z]{3,16}|<[A-Z0-9+-]{1,16}>)";
   private static final String TIME = "[+-]?\\d{1,3}(?::[0-5]?\\d){0,2}";
-  private static final String CHANGE = ",((?:M\\d{1,2}\\.[1-5]\\.[0-6]|J?\\d{1,3})(?:/" + TIME + ")?)";
-  private static final Pattern RULE = Pattern.compile(NAME + "(" + TIME + ")" + NAME + "(" + TIME + ")?(?:" + CHANGE + CHANGE + ")?");
+  private static final String CHANGE =
+      ",((?:M\\d{1,2}\\.[1-5]\\.[0-6]|J?\\d{1,3})(?:/" + TIME + ")?)";
+  private static final Pattern RULE =
+      Pattern.compile(
+          NAME + "(" + TIME + ")" + NAME + "(" + TIME + ")?(?:" + CHANGE + CHANGE + ")?");
   private static final Map<String, PosixZone> KNOWN = new ConcurrentHashMap<>();
 
   private final String id;
@@ -60,15 +63,19 @@ public final class PosixZone extends ZoneRulesProvider {
     standardName = rule.group(1).replaceAll("[<>]", "");
     daylightName = rule.group(3).replaceAll("[<>]", "");
     standard = ZoneOffset.ofTotalSeconds(-seconds(rule.group(2)));
-    ZoneOffset daylight = ZoneOffset.ofTotalSeconds(rule.group(4) == null ? standard.getTotalSeconds() + 3600 : -seconds(rule.group(4)));
+    ZoneOffset daylight =
+        ZoneOffset.ofTotalSeconds(
+            rule.group(4) == null ? standard.getTotalSeconds() + 3600 : -seconds(rule.group(4)));
     if (daylight.equals(standard)) {
       rules = standard.getRules();
       return;
     }
-    List<ZoneOffsetTransitionRule> yearly = Stream.of(
-            change(Objects.requireNonNullElse(rule.group(5), "M3.2.0"), standard, daylight),
-            change(Objects.requireNonNullElse(rule.group(6), "M11.1.0"), daylight, standard))
-        .sorted(Comparator.comparing(each -> each.createTransition(FIRST_YEAR))).toList();
+    List<ZoneOffsetTransitionRule> yearly =
+        Stream.of(
+                change(Objects.requireNonNullElse(rule.group(5), "M3.2.0"), standard, daylight),
+                change(Objects.requireNonNullElse(rule.group(6), "M11.1.0"), daylight, standard))
+            .sorted(Comparator.comparing(each -> each.createTransition(FIRST_YEAR)))
+            .toList();
     List<ZoneOffsetTransition> first = Lists.map(yearly, each -> each.createTransition(FIRST_YEAR));
     rules = ZoneRules.of(standard, first.getFirst().getOffsetBefore(), List.of(), first, yearly);
   }
@@ -89,7 +96,9 @@ public final class PosixZone extends ZoneRulesProvider {
 
   private static PosixZone registered(PosixZone zone) {
     if (KNOWN.size() >= ZONES_MAX) {
-      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many different POSIX time zone rules").withHint("Use a named time zone.");
+      throw new SqlError(
+              SqlState.PROGRAM_LIMIT_EXCEEDED, "too many different POSIX time zone rules")
+          .withHint("Use a named time zone.");
     }
     registerProvider(zone);
     return zone;
@@ -97,20 +106,26 @@ public final class PosixZone extends ZoneRulesProvider {
 
   /// Returns the zone of an ID, which may be one that another process has made of a rule.
   public static ZoneId ofId(String id) {
-    return id.startsWith(PREFIX) ? TimeZones.find(new String(HexFormat.of().parseHex(id.substring(PREFIX.length())), StandardCharsets.US_ASCII)) : ZoneId.of(id);
+    return id.startsWith(PREFIX)
+        ? TimeZones.find(
+            new String(
+                HexFormat.of().parseHex(id.substring(PREFIX.length())), StandardCharsets.US_ASCII))
+        : ZoneId.of(id);
   }
 
   public static boolean is(ZoneId zone) {
-return zone.getId().startsWith(PREFIX);
-}
+    return zone.getId().startsWith(PREFIX);
+  }
 
-/// Returns what a zone's rule calls an offset; null if it has no such rule.
+  /// Returns what a zone's rule calls an offset; null if it has no such rule.
   static @Nullable String abbreviation(ZoneId zone, int offsetSeconds) {
     PosixZone known = KNOWN.get(zone.getId());
     if (known == null) {
       return null;
     }
-    return offsetSeconds == known.standard.getTotalSeconds() ? known.standardName : known.daylightName;
+    return offsetSeconds == known.standard.getTotalSeconds()
+        ? known.standardName
+        : known.daylightName;
   }
 
   private static int seconds(String time) {
@@ -123,22 +138,27 @@ return zone.getId().startsWith(PREFIX);
     return time.startsWith("-") ? -seconds : seconds;
   }
 
-  /// The JDK knows a change as a weekday on or after a day of a month, or on or before a day that is
-  /// counted from the month's end. A time outside of the day moves both.
+  /// The JDK knows a change as a weekday on or after a day of a month, or on or before a day that
+  /// is counted from the month's end. A time outside of the day moves both.
   private ZoneOffsetTransitionRule change(String text, ZoneOffset before, ZoneOffset after) {
     String[] parts = text.split("/", -1);
     int time = parts.length == 1 ? 2 * 3600 : seconds(parts[1]);
     if (Math.abs(time) >= 7 * DAY_SECONDS) {
-throw new DateTimeException(text);
-}
-int days = Math.floorDiv(time, DAY_SECONDS);
+      throw new DateTimeException(text);
+    }
+    int days = Math.floorDiv(time, DAY_SECONDS);
     DayOfWeek weekday = null;
     boolean lastOfFebruary = false;
     LocalDate named;
     if (text.startsWith("M")) {
-      int[] fields = Arrays.stream(parts[0].substring(1).split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
+      int[] fields =
+          Arrays.stream(parts[0].substring(1).split("\\.", -1))
+              .mapToInt(Integer::parseInt)
+              .toArray();
       Month month = Month.of(fields[0]);
-      named = LocalDate.of(COMMON_YEAR, month, fields[1] == 5 ? month.minLength() - 6 : 7 * fields[1] - 6);
+      named =
+          LocalDate.of(
+              COMMON_YEAR, month, fields[1] == 5 ? month.minLength() - 6 : 7 * fields[1] - 6);
       weekday = DayOfWeek.SUNDAY.plus((long) fields[2] + days);
       lastOfFebruary = month == Month.FEBRUARY && fields[1] == 5;
     } else if (text.startsWith("J")) {
@@ -148,11 +168,21 @@ int days = Math.floorDiv(time, DAY_SECONDS);
       days += Integer.parseInt(parts[0]);
     }
     LocalDate day = named.plusDays(days);
-    boolean passesLeapDay = (named.getMonthValue() > 2) != (day.getMonthValue() > 2) || (lastOfFebruary && days > 0);
+    boolean passesLeapDay =
+        (named.getMonthValue() > 2) != (day.getMonthValue() > 2) || (lastOfFebruary && days > 0);
     if (passesLeapDay || day.getYear() != COMMON_YEAR) {
       throw SqlError.unsupported("the transition \"%s\" in a POSIX time zone".formatted(text));
     }
-    return ZoneOffsetTransitionRule.of(day.getMonth(), lastOfFebruary ? days - 1 : day.getDayOfMonth(), weekday, LocalTime.ofSecondOfDay(Math.floorMod(time, DAY_SECONDS)), false, ZoneOffsetTransitionRule.TimeDefinition.WALL, standard, before, after);
+    return ZoneOffsetTransitionRule.of(
+        day.getMonth(),
+        lastOfFebruary ? days - 1 : day.getDayOfMonth(),
+        weekday,
+        LocalTime.ofSecondOfDay(Math.floorMod(time, DAY_SECONDS)),
+        false,
+        ZoneOffsetTransitionRule.TimeDefinition.WALL,
+        standard,
+        before,
+        after);
   }
 
   @Override

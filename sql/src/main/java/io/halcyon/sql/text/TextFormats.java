@@ -59,7 +59,7 @@ public final class TextFormats {
           "regconfig" ->
           ObjectNames.read(type, text, session);
       case "xid" -> IntegerText.readOid(text);
-case "int2vector" -> vector(Types.INT2, text, session);
+      case "int2vector" -> vector(Types.INT2, text, session);
       case "oidvector" -> vector(Types.OID, text, session);
       case "float4" -> (double) FloatText.readReal(text);
       case "float8" -> FloatText.readDouble(text);

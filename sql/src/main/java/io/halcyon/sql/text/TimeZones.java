@@ -129,14 +129,15 @@ public final class TimeZones {
         SqlState.INVALID_PARAMETER_VALUE, "time zone \"" + name + "\" not recognized");
   }
 
-  /// Returns the zone of letters and an offset west of Greenwich, as in `EST5`, or of a {@link PosixZone} rule; null if it is none.
+  /// Returns the zone of letters and an offset west of Greenwich, as in `EST5`, or of a {@link
+  /// PosixZone} rule; null if it is none.
   public static @Nullable ZoneId posix(String name) {
     java.util.regex.Matcher matcher =
         Pattern.compile(
                 "(?:[A-Za-z]{3,}|<[A-Za-z0-9:+-]+>)?([+-]?)(\\d{1,3})(?::(\\d{1,2}))?(?::(\\d{1,2}))?")
             .matcher(name);
     if (!matcher.matches()) {
-return PosixZone.parse(name);
+      return PosixZone.parse(name);
     }
     int seconds = Integer.parseInt(matcher.group(2)) * 3600;
     seconds += matcher.group(3) == null ? 0 : Integer.parseInt(matcher.group(3)) * 60;

@@ -51,8 +51,8 @@ public final class ZoneAbbreviations {
       if (name.offset() == offset && name.sinceDay() <= day) {
         return name.text().isEmpty() ? digits(offset) : name.text();
       }
-}
-return Objects.requireNonNullElse(PosixZone.abbreviation(zone, offset), digits(offset));
+    }
+    return Objects.requireNonNullElse(PosixZone.abbreviation(zone, offset), digits(offset));
   }
 
   private static String digits(int offset) {

@@ -47,7 +47,7 @@ public final class Types {
   public static final SqlType INT4 = named("int4");
   public static final SqlType TEXT = named("text");
   public static final SqlType OID = named("oid");
-public static final SqlType XID = named("xid");
+  public static final SqlType XID = named("xid");
   public static final SqlType JSON = named("json");
   public static final SqlType JSONB = named("jsonb");
   public static final SqlType JSONPATH = named("jsonpath");

@@ -16,14 +16,28 @@ class ColumnPrivilegesTest {
 
   ColumnPrivilegesTest() {
     owner.run("create user clerk; create user other");
-    owner.run("create table staff (id int primary key, name text check (name <> ''), pay int, unique (name, pay))");
+    owner.run(
+        "create table staff (id int primary key, name text check (name <> ''), pay int, unique (name, pay))");
     owner.run("insert into staff values (1, 'ann', 4711), (2, 'bob', 4711)");
     owner.run("grant select (id, name), insert (id), update (name) on staff to clerk");
     clerk = new SessionRunner(storage, "clerk", Map.of());
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"copy staff to stdout", "copy staff (pay) to stdout", "copy (select pay from staff) to stdout", "copy staff from stdin", "copy staff (id, name) from stdin", "select xmin from staff", "select pay from staff where id = 1", "declare c cursor with hold for select pay from staff", "do 'begin perform pay from staff; end'", "set session authorization other", "select set_config('session_authorization', 'halcyon', false)"})
+  @ValueSource(
+      strings = {
+        "copy staff to stdout",
+        "copy staff (pay) to stdout",
+        "copy (select pay from staff) to stdout",
+        "copy staff from stdin",
+        "copy staff (id, name) from stdin",
+        "select xmin from staff",
+        "select pay from staff where id = 1",
+        "declare c cursor with hold for select pay from staff",
+        "do 'begin perform pay from staff; end'",
+        "set session authorization other",
+        "select set_config('session_authorization', 'halcyon', false)"
+      })
   void isDenied(String sql) {
     assertThat(clerk.ask(sql).lines().getFirst()).startsWith("! 42501");
   }
@@ -33,7 +47,8 @@ class ColumnPrivilegesTest {
     clerk.toCopy.add("3\n".getBytes(StandardCharsets.UTF_8));
     clerk.run("copy staff (id) from stdin");
     clerk.run("copy staff (id) to stdout");
-    assertThat(clerk.copied.toString(StandardCharsets.UTF_8).lines()).containsExactlyInAnyOrder("1", "2", "3");
+    assertThat(clerk.copied.toString(StandardCharsets.UTF_8).lines())
+        .containsExactlyInAnyOrder("1", "2", "3");
   }
 
   @ParameterizedTest
@@ -58,7 +73,8 @@ class ColumnPrivilegesTest {
   void aGrantWithoutTheOptionWarnsAndGivesNothing() {
     clerk.run("grant select (id) on staff to other");
     assertThat(clerk.notices.toString()).contains("no privileges were granted");
-    assertThat(owner.run("select has_any_column_privilege('other', 'staff', 'select')")).containsExactly("f");
+    assertThat(owner.run("select has_any_column_privilege('other', 'staff', 'select')"))
+        .containsExactly("f");
   }
 
   @Test
@@ -67,7 +83,8 @@ class ColumnPrivilegesTest {
     clerk.run("grant select (pay) on staff to other");
     assertThat(owner.ask("drop role other").lines().getFirst()).startsWith("! 2BP01");
     owner.run("revoke select on staff from clerk cascade");
-    assertThat(owner.run("select has_any_column_privilege('other', 'staff', 'select')")).containsExactly("f");
+    assertThat(owner.run("select has_any_column_privilege('other', 'staff', 'select')"))
+        .containsExactly("f");
   }
 
   @Test

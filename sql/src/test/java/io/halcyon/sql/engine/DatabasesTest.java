@@ -169,10 +169,11 @@ class DatabasesTest {
             "alter database blog set timezone = 'UTC'",
             "alter database blog allow_connections false",
             "alter database shop rename to store",
-            "comment on database blog is 'mine'",
-            "grant create on database blog to alice")) {
+            "comment on database blog is 'mine'")) {
       fails(alice, sql, "42501");
     }
+    alice.run("grant create on database blog to alice");
+    fails(alice.in("blog"), "create schema s", "42501");
     fails(first.as("bob").in("shop"), "table t", "42501");
     fails(first, "drop role alice", "2BP01");
 

@@ -72,8 +72,6 @@ class OwnershipTest {
     assertThat(first.run("select * from of_wide")).isEmpty();
   }
 
-  
-
   @Test
   void aSuperuserOwnsWhatHeMakes() {
     first.run("alter role bob superuser");

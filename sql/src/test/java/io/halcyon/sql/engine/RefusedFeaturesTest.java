@@ -18,7 +18,11 @@ class RefusedFeaturesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
           create table u () inherits (t) | inherit
           alter table t inherit t | inherit
           alter table t no inherit t | inherit
@@ -48,11 +52,21 @@ class RefusedFeaturesTest {
           set time zone 'ABC3DEF,100,200' | transition
           """)
   void isRefusedByName(String statement, String name) {
-    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 0A000").containsIgnoringCase(name);
+    assertThat(sql.ask(statement).lines().getFirst())
+        .startsWith("! 0A000")
+        .containsIgnoringCase(name);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"grant select (id) on t to r", "grant select on t to r with grant option", "alter default privileges revoke all on functions from public", "alter default privileges grant all on tables to r with grant option", "create aggregate a(int) (sfunc = int4pl, stype = int)", "create trigger w before insert on t for each row execute function tsvector_update_trigger(words, 'pg_catalog.simple', body)"})
+  @ValueSource(
+      strings = {
+        "grant select (id) on t to r",
+        "grant select on t to r with grant option",
+        "alter default privileges revoke all on functions from public",
+        "alter default privileges grant all on tables to r with grant option",
+        "create aggregate a(int) (sfunc = int4pl, stype = int)",
+        "create trigger w before insert on t for each row execute function tsvector_update_trigger(words, 'pg_catalog.simple', body)"
+      })
   void needsClusterVersion14(String statement) {
     storage.level = 13;
     assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");

@@ -2,7 +2,10 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +27,16 @@ class RowVersionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"update t set n = 1 where id = 1", "update t set n = n + 0 where id = 1", "update t set n = n", "update t set body = repeat('x', 2000000)", "insert into t values (1) on conflict (id) do update set n = 1", "delete from t; insert into t values (1, 1)", "truncate t; insert into t values (1, 1)"})
+  @ValueSource(
+      strings = {
+        "update t set n = 1 where id = 1",
+        "update t set n = n + 0 where id = 1",
+        "update t set n = n",
+        "update t set body = repeat('x', 2000000)",
+        "insert into t values (1) on conflict (id) do update set n = 1",
+        "delete from t; insert into t values (1, 1)",
+        "truncate t; insert into t values (1, 1)"
+      })
   void anyWriteMakesAVersionStale(String write) {
     String inserted = one.run("insert into t values (1, 1) returning xmin").getFirst();
     assertThat(other.run("select xmin from t where id = 1")).containsExactly(inserted);
@@ -32,7 +44,10 @@ class RowVersionsTest {
     assertThat(save(inserted)).isEmpty();
 
     String current = one.run("select xmin from t").getFirst();
-    assertThat(save(current)).hasSize(1).doesNotContain(current).isEqualTo(other.run("select xmin from t"));
+    assertThat(save(current))
+        .hasSize(1)
+        .doesNotContain(current)
+        .isEqualTo(other.run("select xmin from t"));
   }
 
   @Test
@@ -40,25 +55,60 @@ class RowVersionsTest {
     one.run("create index on t (n); insert into t values (0, 0)");
     one.run("insert into t select g, g from generate_series(1, 3000) g");
     one.run("analyze t");
-    String version = one.run("update t set body = '' where id % 1000 = 0 returning xmin").getFirst();
-    assertThat(one.run("select count(*) from t group by xmin order by 1")).containsExactly("4", "2997");
+    String version =
+        one.run("update t set body = '' where id % 1000 = 0 returning xmin").getFirst();
+    assertThat(one.run("select count(*) from t group by xmin order by 1"))
+        .containsExactly("4", "2997");
     assertThat(one.run("select count(*) from t where xmin = " + version)).containsExactly("4");
     assertThat(one.run("select xmin from t where n = 2000")).containsExactly(version);
     assertThat(one.run("select xmin from t order by -n limit 1")).containsExactly(version);
-    assertThat(one.run("select count(*) from t a join t b using (id) where a.xmin = b.xmin")).containsExactly("3001");
+    assertThat(one.run("select count(*) from t a join t b using (id) where a.xmin = b.xmin"))
+        .containsExactly("3001");
   }
 
   @Test
   void noVersionIsStoredBeforeTheUpgradeIsFinalized() {
     storage.level = 13;
-    String upsert = "insert into t values (1) on conflict (id) do update set n = 1 returning xmax = 0";
+    String upsert =
+        "insert into t values (1) on conflict (id) do update set n = 1 returning xmax = 0";
     assertThat(one.run(upsert)).containsExactly("t");
     assertThat(one.run(upsert)).containsExactly("f");
     one.run("update t set n = 2 where id = 1");
     assertThat(one.ask("select xmin from t").lines().getFirst()).startsWith("! 55000");
 
     storage.level = 14;
-    assertThat(save("2")).hasSize(1);
-    assertThat(save("2")).isEmpty();
+    String old = one.run("select xmin from t").getFirst();
+    assertThat(Long.parseLong(old))
+        .isEqualTo(Long.parseLong(one.run("select 't'::regclass::oid").getFirst()));
+    assertThat(save(old)).hasSize(1);
+    assertThat(save(old)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter table t alter n type bigint",
+        "reindex table t",
+        "truncate t",
+        "delete from t"
+      })
+  void aRewriteOrReloadRevivesNoVersion(String change) {
+    load();
+    String loaded = one.run("select xmin from t where id = 1").getFirst();
+    one.run("update t set n = 9 where id = 1");
+    one.run(change);
+    if (one.run("select from t limit 1").isEmpty()) {
+      load();
+    }
+    assertThat(save(loaded)).isEmpty();
+  }
+
+  private void load() {
+    one.toCopy.add(
+        IntStream.range(0, 6_000)
+            .mapToObj(id -> id + "\n")
+            .collect(Collectors.joining())
+            .getBytes(StandardCharsets.UTF_8));
+    one.run("copy t (id) from stdin");
   }
 }

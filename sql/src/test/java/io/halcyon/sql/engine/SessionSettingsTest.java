@@ -136,8 +136,6 @@ class SessionSettingsTest {
         .containsExactly(isolation);
   }
 
-  
-
   @ParameterizedTest
   @CsvSource(
       quoteCharacter = '"',

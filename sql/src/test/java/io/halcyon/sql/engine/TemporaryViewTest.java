@@ -28,7 +28,13 @@ class TemporaryViewTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"drop table t", "alter table t drop a, add c int", "alter table t alter a type text", "drop function f"})
+  @ValueSource(
+      strings = {
+        "drop table t",
+        "alter table t drop a, add c int",
+        "alter table t alter a type text",
+        "drop function f"
+      })
   void isDroppedWithWhatItNeeds(String change) {
     other.run(change);
     assertThat(own.ask("table w").lines().getFirst()).startsWith("! 42P01");

@@ -51,7 +51,6 @@ class UserFunctionsTest {
   @ValueSource(
       strings = {
         "create function f() returns int language c as 'f'",
-        
         "create function f(anyelement default 1) returns int language sql as 'select 1'",
         "create procedure p(anyelement) language sql as 'select 1'",
         "create view v as table t; create trigger x after insert on v execute function same()",
