@@ -73,7 +73,7 @@ enum IndexMethod {
   }
 
   /// Returns those about pages and buffers, of which there are none.
-  private Set<String> idleParameters() {
+  Set<String> idleParameters() {
     return this == GIN
         ? Set.of("fastupdate", "gin_pending_list_limit")
         : Set.of("fillfactor", "deduplicate_items", "pages_per_range", "autosummarize");

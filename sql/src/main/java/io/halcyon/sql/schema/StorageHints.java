@@ -45,7 +45,7 @@ record StorageHints(Schema schema) {
     take(options, OF_TABLES.asMatchPredicate());
   }
 
-  private void take(List<Option> options, Predicate<String> known) {
+  void take(List<Option> options, Predicate<String> known) {
     for (Option option : options) {
       String what = "storage parameter \"%s\"".formatted(option.name());
       if (!known.test(option.name())) {

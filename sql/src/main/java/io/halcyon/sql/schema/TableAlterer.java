@@ -50,6 +50,9 @@ final class TableAlterer {
 
   String alter(TableStatement.AlterTable alter) {
     String tag = "ALTER " + alter.kind().words();
+    if (new IndexHints(schema).accept(alter)) {
+      return tag;
+    }
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
       Skips.skip(Schema.missing(alter.name()), schema.session());
       return tag;
