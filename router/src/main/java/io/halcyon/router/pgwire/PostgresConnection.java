@@ -249,6 +249,7 @@ final class PostgresConnection implements OpenSession.Control {
             sql.session(caller, asked.database(), asked.settings(), processId, this)) {
       SqlSession opened = open.session();
       session = opened;
+      opened.settings().connectionsMax(server.config().connectionsMax());
       pace.serves(open);
       WireClient client =
           new WireClient(reader, writer, opened::context, opened.settings()::clientEncoding);

@@ -50,8 +50,10 @@ public final class RoleChanges {
 
   private final DdlTransaction transaction;
   private final SessionContext session;
+  private final int level;
 
-  public RoleChanges(DdlTransaction transaction, SessionContext session) {
+  public RoleChanges(DdlTransaction transaction, SessionContext session, int level) {
+    this.level = level;
     this.transaction = transaction;
     this.session = session;
   }
@@ -79,7 +81,7 @@ public final class RoleChanges {
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
       case RoleStatement.AlterSettings settings ->
-          new SettingChanges(transaction, session).run(settings);
+          new SettingChanges(transaction, session, level).run(settings);
       case RoleStatement.AlterDefaultPrivileges defaults ->
           new DefaultPrivileges(transaction, session).run(defaults);
       case RoleStatement.ReassignOwned reassign -> Owners.reassign(transaction, session, reassign);

@@ -13,7 +13,7 @@ import io.halcyon.sql.table.DdlTransaction;
 import java.util.Map;
 
 /// Runs `ALTER ROLE … SET` and `ALTER DATABASE … SET`: what later sessions begin with.
-record SettingChanges(DdlTransaction transaction, SessionContext session) {
+record SettingChanges(DdlTransaction transaction, SessionContext session, int level) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
     CatalogSnapshot catalog = transaction.snapshot();
@@ -31,7 +31,7 @@ record SettingChanges(DdlTransaction transaction, SessionContext session) {
           SqlState.INSUFFICIENT_PRIVILEGE, "must be superuser to alter settings globally");
     }
     Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
-    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session);
+    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session, level);
     if (!after.equals(before)) {
       transaction
           .edit()

@@ -51,7 +51,8 @@ final class FunctionAttributes {
 
   private void take(Option attribute, Schema schema) {
     if (attribute.value() instanceof Option.Setting(SessionStatement change)) {
-      settings = StoredSettings.changed(settings, change, schema.session());
+      settings =
+          StoredSettings.changed(settings, change, schema.session(), schema.storage().level());
       return;
     }
     String words = attribute.name().toUpperCase(Locale.ROOT);

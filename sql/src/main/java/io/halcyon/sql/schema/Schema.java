@@ -172,7 +172,8 @@ public final class Schema {
     String tag =
         switch (statement) {
           case RoleStatement.DropOwned owned -> new Dropper(this).dropOwned(owned);
-          case RoleStatement role -> new RoleChanges(transaction, session).run(role);
+          case RoleStatement role ->
+              new RoleChanges(transaction, session, storage().level()).run(role);
           case TableStatement.CreateTable create -> new TableMaker(this).create(create);
           case TableStatement.CreateIndex create -> new IndexMaker(this).create(create, implicit);
           case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->

@@ -173,7 +173,7 @@ final class SessionStatements {
       settings.set(name, value);
     }
     endRole(name, value == null, set.scope() == SessionStatement.Scope.LOCAL);
-    if (value != null && SettingValues.isWish(name)) {
+    if (value != null && SettingValues.needsNotice(name)) {
       if (client == null) {
         session.context().services().notice(SettingValues.noEffect(name));
       } else {

@@ -17,9 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Which settings there are, and what their values may be. One is known because it is honoured, or
-/// because it has one value only here, or because it is a wish that nothing depends on. Stateless.
+/// The settings and their valid values. Those in {@link #defaults} are implemented. Of PostgreSQL's
+/// others, one that would change results accepts only its default, and the rest have no effect.
+/// Stateless.
 public final class SettingValues {
   private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private static final Set<String> READ_ONLY =
@@ -37,36 +39,23 @@ public final class SettingValues {
           "max_index_keys",
           "max_prepared_transactions");
 
-  /// Wishes for speed that nothing here goes by, with PostgreSQL's defaults. Tools send them, and
-  /// their answers are right all the same; every commit is synchronous.
-  private static final Map<String, String> WISHES =
-      Map.ofEntries(
-          Map.entry("constraint_exclusion", "partition"),
-          Map.entry("cpu_index_tuple_cost", "0.005"),
-          Map.entry("cpu_operator_cost", "0.0025"),
-          Map.entry("cpu_tuple_cost", "0.01"),
-          Map.entry("effective_cache_size", "4GB"),
-          Map.entry("enable_bitmapscan", "on"),
-          Map.entry("enable_hashagg", "on"),
-          Map.entry("enable_hashjoin", "on"),
-          Map.entry("enable_indexonlyscan", "on"),
-          Map.entry("enable_indexscan", "on"),
-          Map.entry("enable_mergejoin", "on"),
-          Map.entry("enable_nestloop", "on"),
-          Map.entry("enable_seqscan", "on"),
-          Map.entry("enable_sort", "on"),
-          Map.entry("from_collapse_limit", "8"),
-          Map.entry("jit", "off"),
-          Map.entry("join_collapse_limit", "8"),
-          Map.entry("maintenance_work_mem", "64MB"),
-          Map.entry("max_parallel_maintenance_workers", "2"),
-          Map.entry("max_parallel_workers_per_gather", "2"),
-          Map.entry("plan_cache_mode", "auto"),
-          Map.entry("random_page_cost", "4"),
-          Map.entry("seq_page_cost", "1"),
-          Map.entry("synchronous_commit", "on"),
-          Map.entry("temp_buffers", "8MB"),
-          Map.entry("work_mem", "4MB"));
+  /// Any other value would change results or behaviour, and is refused.
+  private static final Set<String> DEFAULT_ONLY =
+      Set.of(
+          "array_nulls",
+          "exit_on_error",
+          "idle_session_timeout",
+          "local_preload_libraries",
+          "session_preload_libraries",
+          "timezone_abbreviations",
+          "transform_null_equals");
+
+  /// Defaults that differ from PostgreSQL's compiled-in ones.
+  private static final Map<String, String> OVERRIDES =
+      Map.of("jit", "off", "timezone_abbreviations", "Default");
+
+  /// Locales whose names of days and months, and separators of digits, are those of `C`.
+  private static final Pattern ENGLISH_LOCALE = Pattern.compile("(?i)(C|POSIX|en[_-]US)(\\..*)?");
 
   /// Kept in milliseconds.
   private static final Set<String> TIMES =
@@ -110,8 +99,6 @@ public final class SettingValues {
       "off",
       "default_with_oids",
       "off",
-      "escape_string_warning",
-      "on",
       "extra_float_digits",
       "1",
       "idle_in_transaction_session_timeout",
@@ -148,8 +135,6 @@ public final class SettingValues {
       "0",
       "password_encryption",
       "scram-sha-256",
-      "quote_all_identifiers",
-      "off",
       RuleName.SETTING,
       "",
       "role",
@@ -172,8 +157,6 @@ public final class SettingValues {
       "on",
       "statement_timeout",
       "0",
-      "synchronize_seqscans",
-      "on",
       "TimeZone",
       "UTC",
       "transaction_deferrable",
@@ -184,14 +167,11 @@ public final class SettingValues {
       "off",
       "transaction_timeout",
       "0",
-      "xmloption",
-      "content",
     };
     for (int i = 0; i < defaults.length; i += 2) {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
     DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
-    DEFAULTS.putAll(WISHES);
   }
 
   private SettingValues() {}
@@ -204,8 +184,30 @@ public final class SettingValues {
     return READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
   }
 
-  static boolean isWish(String name) {
-    return WISHES.containsKey(name.toLowerCase(Locale.ROOT));
+  /// Returns whether setting it deserves a notice. `pg_dump` sets the exceptions.
+  static boolean needsNotice(String name) {
+    return isIgnored(name)
+        && !name.matches(
+            "(?i)xmloption|synchronize_seqscans|escape_string_warning|quote_all_identifiers");
+  }
+
+  /// Returns whether a setting is accepted and has no effect.
+  public static boolean isIgnored(String name) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition != null
+        && !DEFAULTS.containsKey(name)
+        && !DEFAULT_ONLY.contains(definition.name())
+        && !name.equalsIgnoreCase(Settings.MAX_CONNECTIONS);
+  }
+
+  /// Returns the value of a setting that nothing has set; null if there is no such setting.
+  public static @Nullable String defaultOf(String name) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition == null
+            || DEFAULTS.containsKey(name)
+            || name.equalsIgnoreCase(Settings.MAX_CONNECTIONS)
+        ? DEFAULTS.get(name)
+        : OVERRIDES.getOrDefault(definition.name(), definition.initial());
   }
 
   /// Returns a value as it is kept.
@@ -230,7 +232,7 @@ public final class SettingValues {
         var _ = RuleName.parse(text);
         yield text;
       }
-      case "bytea_output" -> only(name, text, "hex");
+
       case "standard_conforming_strings" -> onlyOn(name, text);
       case "row_security",
           "default_transaction_read_only",
@@ -248,12 +250,29 @@ public final class SettingValues {
       case Trigrams.THRESHOLD -> share(name, text);
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
-      case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
-      default -> TIMES.contains(name) ? Long.toString(millis(name, text)) : text;
+      case "lc_messages" -> text.isEmpty() ? "C" : text;
+      case "lc_monetary", "lc_numeric", "lc_time" ->
+          text.isEmpty()
+              ? "C"
+              : ENGLISH_LOCALE.matcher(text).matches() ? text : only(name, text, "C");
+      default ->
+          TIMES.contains(name)
+              ? Long.toString(millis(name, text))
+              : byDefinition(name, text, before);
     };
   }
 
-  private static SqlError invalid(String name, String text) {
+  private static String byDefinition(String name, String text, String before) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    if (definition == null) {
+      return text;
+    }
+    definition.requireSettable();
+    String value = definition.parse(text);
+    return DEFAULT_ONLY.contains(name) ? only(name, value, before) : value;
+  }
+
+  static SqlError invalid(String name, String text) {
     return new SqlError(
         SqlState.INVALID_PARAMETER_VALUE,
         "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
@@ -316,7 +335,7 @@ public final class SettingValues {
     return value;
   }
 
-  private static String oneOf(String name, String text, String... values) {
+  static String oneOf(String name, String text, String... values) {
     String plain = text.toLowerCase(Locale.ROOT);
     if (!List.of(values).contains(plain)) {
       throw invalid(name, text).withHint("Available values: " + String.join(", ", values) + ".");
@@ -359,17 +378,10 @@ public final class SettingValues {
     return Math.round(Double.parseDouble(time.group(1)) * UNIT_MILLIS.get(UNITS.indexOf(unit)));
   }
 
-  /// Returns a value as `SHOW` has it: a time in the greatest unit that keeps it whole.
+  /// Returns a value as `SHOW` has it: a quantity in the greatest unit that keeps it whole.
   public static String shown(String name, String value) {
-    if (!TIMES.contains(name.toLowerCase(Locale.ROOT)) || value.equals("0")) {
-      return value;
-    }
-    long millis = Long.parseLong(value);
-    int unit = 0;
-    while (millis % UNIT_MILLIS.get(unit) != 0) {
-      unit++;
-    }
-    return millis / UNIT_MILLIS.get(unit) + UNITS.get(unit);
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition == null ? value : SettingUnits.format(value, definition.unit());
   }
 
   private static String digits(String text) {
@@ -384,7 +396,7 @@ public final class SettingValues {
     throw invalid("extra_float_digits", text);
   }
 
-  /// Returns what somebody is told who sets a wish.
+  /// Returns the notice for a setting that {@link #isIgnored}.
   static SqlError noEffect(String name) {
     return new SqlError(
         SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name));

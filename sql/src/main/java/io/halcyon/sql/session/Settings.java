@@ -8,10 +8,10 @@ import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.text.Encoding;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
 public final class Settings {
+  static final String MAX_CONNECTIONS = "max_connections";
+
   /// What clients are told of when they connect, and whenever it changes.
   private static final List<String> REPORTED =
       List.of(
@@ -42,6 +44,7 @@ public final class Settings {
   // While a function runs for another than the session would.
   private @Nullable Acting pinned;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  // Copied by transactions, so it holds a setting without effect only once that has been set.
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // Null between transactions.
   private @Nullable TransactionMode mode;
@@ -71,9 +74,22 @@ public final class Settings {
       if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
         throw SqlError.unsupported("session_authorization as a connection parameter");
       }
-      set(name, value);
+      set(name, StoredSettings.usable(name, value));
       initial.put(name, get(name));
     });
+  }
+
+  /// Defines `max_connections`, which only sessions of the PostgreSQL protocol have. Called before
+  /// the first statement.
+  public void connectionsMax(int count) {
+    initial.put(MAX_CONNECTIONS, Integer.toString(count));
+    values.put(MAX_CONNECTIONS, Integer.toString(count));
+  }
+
+  /// Returns the value in a map, or else the default, which is empty for a custom setting.
+  private static String valueIn(Map<String, String> settings, String name) {
+    String value = settings.get(name);
+    return value != null ? value : Objects.requireNonNullElse(SettingValues.defaultOf(name), "");
   }
 
   /// Returns a setting's value.
@@ -98,7 +114,8 @@ public final class Settings {
   }
 
   @Nullable String find(String name) {
-    return Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
+    String value = Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
+    return value == null ? SettingValues.defaultOf(name) : value;
   }
 
   /// Returns how the transaction under way is run, or else how the next one would be.
@@ -183,15 +200,20 @@ public final class Settings {
     all()
         .forEach((name, value) -> {
           boolean fixed = SettingValues.isFixed(name);
-          list.add(
-              new SessionServices.Setting(name, value, initial.getOrDefault(name, value), fixed));
+          // As in PostgreSQL, custom settings are not listed.
+          if (!name.contains(".") || SettingValues.defaultOf(name) != null) {
+            list.add(new SessionServices.Setting(name, value, valueIn(initial, name), fixed));
+          }
         });
     return list;
   }
 
   /// Returns all settings.
   Map<String, String> all() {
-    Map<String, String> all = new LinkedHashMap<>(values);
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    SettingDefinition.all().forEach(each -> all.put(each.name(), ""));
+    all.remove(MAX_CONNECTIONS);
+    all.putAll(values);
     all.replaceAll((name, _) -> get(name));
     return all;
   }
@@ -203,7 +225,7 @@ public final class Settings {
 
   /// Sets a setting for the session.
   void set(String name, String text) {
-    if (!values.containsKey(name)) {
+    if (find(name) == null) {
       if (name.contains(".")) {
         put(name, text);
         return;
@@ -220,7 +242,7 @@ public final class Settings {
 
   /// Sets a setting until the transaction ends.
   void setLocal(String name, String text) {
-    String before = beforeLocal.getOrDefault(name, values.getOrDefault(name, ""));
+    String before = beforeLocal.getOrDefault(name, valueIn(values, name));
     set(name, text);
     beforeLocal.put(name, before);
   }
@@ -232,8 +254,8 @@ public final class Settings {
     outerLocal.putAll(beforeLocal);
     try {
       own.forEach((name, value) -> {
-        outer.put(name, values.getOrDefault(name, ""));
-        setLocal(name, value);
+        outer.put(name, valueIn(values, name));
+        setLocal(name, StoredSettings.usable(name, value));
       });
       return work.get();
     } finally {
@@ -259,7 +281,7 @@ public final class Settings {
   }
 
   private void restore(Map<String, String> earlier, Map<String, String> earlierLocal) {
-    changing().replaceAll((setting, _) -> earlier.getOrDefault(setting, ""));
+    changing().replaceAll((setting, _) -> valueIn(earlier, setting));
     beforeLocal.clear();
     beforeLocal.putAll(earlierLocal);
   }
@@ -271,18 +293,16 @@ public final class Settings {
 
   /// Returns what the session began with.
   String initial(String name) {
-    String value = initial.getOrDefault(name, name.contains(".") ? "" : null);
-    if (value == null) {
+    if (!name.contains(".") && find(name) == null) {
       throw unknown(name);
     }
-    return value;
+    return valueIn(initial, name);
   }
 
   /// As in PostgreSQL the role stays.
   void resetAll() {
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
-    changing()
-        .replaceAll((name, now) -> SetRole.isIdentity(name) ? now : initial.getOrDefault(name, ""));
+    changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
   }
 
   /// A transaction begins.

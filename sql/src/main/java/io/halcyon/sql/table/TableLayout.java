@@ -1,8 +1,10 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.UserCalls;
@@ -14,9 +16,12 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.text.BytesText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +47,7 @@ public final class TableLayout {
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
   private final boolean callsFunctions;
+  private final boolean formatsBySettings;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
   // by the triggers' ids
@@ -103,6 +109,17 @@ public final class TableLayout {
             .distinct()
             .toList();
     this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
+    this.formatsBySettings = Lists.any(invariants(), TableLayout::formatsBytes);
+  }
+
+  /// Index entries and stored values must not depend on the writer's `bytea_output`.
+  private static boolean formatsBytes(BoundExpression expression) {
+    boolean formats =
+        expression instanceof BoundExpression.TextConversion
+            || (expression instanceof BoundExpression.Call call
+                && !call.function().arguments().contains(Types.BYTEA));
+    return BoundTrees.anyChild(
+        expression, child -> (formats && child.type().equals(Types.BYTEA)) || formatsBytes(child));
   }
 
   /// Returns whether any of its {@link #invariants} calls a user's function.
@@ -112,7 +129,13 @@ public final class TableLayout {
 
   /// Returns the context in which its {@link #invariants} are evaluated for a statement.
   EvaluationContext ofInvariants(EvaluationContext statement) {
-    return callsFunctions ? statement.in(statement.session().services().sealed(table)) : statement;
+    if (callsFunctions) {
+      return statement.in(statement.session().services().sealed(table));
+    }
+    return formatsBySettings
+            && "escape".equals(statement.session().services().setting(BytesText.SETTING))
+        ? statement.in(statement.session().with(SessionServices.NONE))
+        : statement;
   }
 
   /// Returns the ordinals of the columns of those unique indexes that a foreign key can refer to.

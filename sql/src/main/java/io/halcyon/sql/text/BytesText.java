@@ -7,9 +7,13 @@ import io.halcyon.sql.value.ValueLimit;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /// Text of byte strings: `\x…` and the old escapes.
 public final class BytesText {
+  /// The setting that chooses between `hex` and `escape`.
+  public static final String SETTING = "bytea_output";
+
   private BytesText() {}
 
   /// Reads `\x` with hexadecimal digits, or text with escapes.
@@ -79,18 +83,26 @@ public final class BytesText {
     return c >= '0' && c <= '7';
   }
 
-  static String write(Bytes bytes) {
+  /// @param format the value of {@link #SETTING}; null outside of a session
+  static String write(Bytes bytes, @Nullable String format) {
+    if ("escape".equals(format)) {
+      return escaped(bytes, ' ', '~');
+    }
     return "\\x" + HexFormat.of().formatHex(bytes.array());
   }
 
   /// Writes what is not printable as `\nnn`.
   public static String writeEscaped(Bytes bytes) {
+    return escaped(bytes, 1, Byte.MAX_VALUE);
+  }
+
+  private static String escaped(Bytes bytes, int firstPlain, int lastPlain) {
     StringBuilder text = new StringBuilder(bytes.array().length);
     for (byte b : bytes.array()) {
       ValueLimit.require(text.length());
       if (b == '\\') {
         text.append("\\\\");
-      } else if (b <= 0) {
+      } else if (b < firstPlain || b > lastPlain) {
         int value = b & 0xff;
         text.append('\\').append(value >> 6).append(value >> 3 & 7).append(value & 7);
       } else {

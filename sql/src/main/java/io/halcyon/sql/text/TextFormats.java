@@ -52,6 +52,8 @@ public final class TextFormats {
       case "oid",
           "regproc",
           "regprocedure",
+          "regoper",
+          "regoperator",
           "regclass",
           "regtype",
           "regnamespace",
@@ -69,6 +71,7 @@ public final class TextFormats {
       case "tsquery" -> QueryReader.read(text, null);
       case "name" -> StringText.name(text);
       case "char" -> StringText.singleByte(text);
+      case "aclitem" -> AclItem.read(text, session).toString();
       case "bytea" -> BytesText.read(text);
       case "uuid" -> UuidText.read(text);
       case "inet", "cidr" -> NetworkText.read(type, text);
@@ -141,7 +144,7 @@ public final class TextFormats {
       case Numeric numeric -> numeric.toString();
       case Bytes bytes when Types.isNetwork(type) ->
           NetworkText.write(Network.of(bytes), type.equals(Types.CIDR));
-      case Bytes bytes -> BytesText.write(bytes);
+      case Bytes bytes -> BytesText.write(bytes, session.services().setting(BytesText.SETTING));
       case UUID uuid -> uuid.toString();
       case BitString bits -> bits.digits();
       case Json json -> JsonText.write(json);
