@@ -54,6 +54,16 @@ public final class Resolutions {
         : Extension.of(own.getFirst());
   }
 
+  /// Returns the ids of the users' functions that are called.
+  public List<Integer> userFunctions() {
+    return byOffset.values().stream()
+        .flatMap(List::stream)
+        .filter(Function::isOfUsers)
+        .map(Function::id)
+        .distinct()
+        .toList();
+  }
+
   /// Returns whether anything of an extension is called.
   public boolean uses(Extension extension) {
     return byOffset.values().stream()

@@ -12,15 +12,18 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CatalogInquiry;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.system.CatalogInquiries;
 import io.halcyon.sql.system.DescribingServices;
 import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.system.PgTriggers;
 import io.halcyon.sql.system.Rights;
+import io.halcyon.sql.system.SystemRowType;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.system.Updatable;
@@ -90,6 +93,10 @@ abstract class CatalogServices implements DescribingServices {
   @Override
   public @Nullable String typeName(long oid, int modifier) {
     CatalogView seen = seen();
+    SystemRowType system = SystemRowType.find(oid);
+    if (system != null && seen != null) {
+      return system.displayName(seen.searchPath());
+    }
     SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
     if (seen == null
         || type == null
@@ -105,7 +112,7 @@ abstract class CatalogServices implements DescribingServices {
       return (long) new TypeBinder(view()).bind(Scripts.typeName(name)).type().declaredOid();
     } catch (SqlError e) {
       if (e.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
-        return null;
+        return SystemRowType.oidOf(Scripts.typeName(name), view());
       }
       throw e.nowhere();
     }
@@ -118,6 +125,10 @@ abstract class CatalogServices implements DescribingServices {
 
   @Override
   public @Nullable Boolean typeVisible(long oid) {
+    SystemRowType system = SystemRowType.find(oid);
+    if (system != null) {
+      return view().searchPath().contains(system.schema());
+    }
     SqlType type = view().snapshot().findType((int) oid);
     if (type != null && oid < CatalogSnapshot.FIRST_USER_ID && Extension.has(type)) {
       return InstalledExtensions.of(view().snapshot()).isOn(Extension.CITEXT, view().searchPath());
@@ -207,6 +218,12 @@ abstract class CatalogServices implements DescribingServices {
   @Override
   public @Nullable String triggerDefinition(long oid, boolean brief) {
     return PgTriggers.definition(oid, brief, view());
+  }
+
+  @Override
+  public @Nullable Object inquire(
+      CatalogInquiry inquiry, List<Object> arguments, SessionContext session) {
+    return new CatalogInquiries(view(), session).answer(inquiry, arguments);
   }
 
   @Override

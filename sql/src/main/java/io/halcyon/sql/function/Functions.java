@@ -131,7 +131,7 @@ public final class Functions {
     };
   }
 
-  private static Function.Volatility volatility(char letter) {
+  static Function.Volatility volatility(char letter) {
     return switch (letter) {
       case 'i' -> Function.Volatility.IMMUTABLE;
       case 's' -> Function.Volatility.STABLE;

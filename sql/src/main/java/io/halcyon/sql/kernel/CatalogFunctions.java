@@ -2,9 +2,10 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CatalogInquiry;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.session.RoutineText;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What clients ask of the catalog besides its tables.
@@ -42,7 +44,17 @@ final class CatalogFunctions {
           return own == null || own.isVisible();
         });
     // All that there is of these is in pg_catalog.
-    for (String kind : List.of("operator", "collation", "opclass", "opfamily", "conversion")) {
+    for (String kind :
+        List.of(
+            "operator",
+            "collation",
+            "opclass",
+            "opfamily",
+            "conversion",
+            "ts_config",
+            "ts_dict",
+            "ts_parser",
+            "ts_template")) {
       table.any("pg_" + kind + "_is_visible", (_, _) -> true);
     }
     sizes(table);
@@ -53,7 +65,10 @@ final class CatalogFunctions {
           // What returns void is an empty text.
           return "";
         });
-    table.one("pg_size_pretty", CatalogFunctions::pretty);
+    SizeFunctions.define(table);
+    AclFunctions.define(table);
+    InformationSchemaFunctions.define(table);
+    inquiries(table);
     table.any("PG_char_to_encoding", (a, _) -> encoding((String) of(a[0])));
     ofFunction(table, "pg_get_function_result", RoutineText::result, CatalogFunctions::result);
     ofFunction(
@@ -85,7 +100,12 @@ final class CatalogFunctions {
                   .services()
                   .triggerDefinition((Long) of(a[0]), a.length > 1 && (Boolean) of(a[1])));
     }
-    table.any("pg_my_temp_schema", (_, _) -> 0L);
+    // A session's catalog has no other session's temporary schema, and no extended statistics.
+    table.any("pg_is_other_temp_schema", (_, _) -> false);
+    table.any("pg_statistics_obj_is_visible", (_, _) -> null);
+    table.any("pg_jit_available", (_, _) -> false);
+    // The default tablespace has no path.
+    table.any("pg_tablespace_location", (_, _) -> "");
     table.rows("pg_get_keywords", (_, _) -> keywords());
     table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
@@ -94,6 +114,24 @@ final class CatalogFunctions {
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  private static void inquiries(KernelTable table) {
+    for (CatalogInquiry inquiry : CatalogInquiry.values()) {
+      for (Function function : inquiry.overloads()) {
+        RowFunction call =
+            (a, session) ->
+                session
+                    .services()
+                    .inquire(inquiry, Arrays.stream(a).map(CatalogFunctions::of).toList(), session);
+        if (function.returnsSet()) {
+          table.rows(
+              function.implementation(), (a, session) -> (List<?>) of(call.apply(a, session)));
+        } else {
+          table.any(function.implementation(), call);
+        }
+      }
+    }
   }
 
   private static List<Object> extensions() {
@@ -167,7 +205,20 @@ final class CatalogFunctions {
     }
     table.any(
         "obj_description(oid)",
-        (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, 0));
+        (a, session) ->
+            Stream.of(
+                    CLASSES,
+                    "pg_type",
+                    "pg_proc",
+                    "pg_namespace",
+                    "pg_constraint",
+                    "pg_trigger",
+                    "pg_policy",
+                    "pg_extension")
+                .flatMap(catalog ->
+                    Stream.ofNullable(session.services().comment((Long) of(a[0]), catalog, 0)))
+                .findFirst()
+                .orElse(null));
     table.any(
         "col_description(oid, integer)",
         (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, (Integer) of(a[1])));
@@ -175,7 +226,15 @@ final class CatalogFunctions {
 
   private static void names(KernelTable table) {
     for (String type :
-        List.of("regclass", "regtype", "regnamespace", "regrole", "regproc", "regprocedure")) {
+        List.of(
+            "regclass",
+            "regtype",
+            "regnamespace",
+            "regrole",
+            "regproc",
+            "regprocedure",
+            "regoper",
+            "regoperator")) {
       SqlType target = Objects.requireNonNull(Types.find(type));
       table.any("to_" + type, (a, session) -> orNull(target, (String) of(a[0]), session));
     }
@@ -228,7 +287,7 @@ final class CatalogFunctions {
   }
 
   private static @Nullable String result(long oid) {
-    Function function = Functions.find((int) oid);
+    Function function = SupportFunctions.orCallable((int) oid);
     if (function == null) {
       return null;
     }
@@ -236,7 +295,7 @@ final class CatalogFunctions {
   }
 
   private static @Nullable String arguments(long oid) {
-    Function function = Functions.find((int) oid);
+    Function function = SupportFunctions.orCallable((int) oid);
     if (function == null) {
       return null;
     }
@@ -255,21 +314,6 @@ final class CatalogFunctions {
       names.add(String.valueOf(session.services().typeName((Long) of(oid), -1)));
     }
     return String.join(", ", names);
-  }
-
-  /// `10 kB`: PostgreSQL goes on to the next unit from 10,240 on, and rounds half away from 0.
-  private static String pretty(Long size) {
-    long rest = size;
-    String[] units = {"bytes", "kB", "MB", "GB", "TB", "PB"};
-    int unit = 0;
-    long limit = 10 * 1024;
-    while (Math.abs(rest) >= limit && unit < units.length - 1) {
-      rest = unit == 0 ? rest / 512 : rest / 1024;
-      unit++;
-      limit = 20 * 1024 - 1;
-    }
-    long shown = unit == 0 ? rest : (rest + Long.signum(rest)) / 2;
-    return shown + " " + units[unit];
   }
 
   private static List<@Nullable Object[]> keywords() {

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SnapshotName;
@@ -102,17 +103,14 @@ final class SessionFunctions {
             Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
-    // There are no rules, partitions, tablespaces and extended statistics, and nobody
-    // can define functions.
+    // There are no objects of these kinds.
     for (String definition :
         List.of(
-            "pg_get_ruledef",
-            "pg_get_ruledef_ext",
             "pg_get_partkeydef",
             "pg_get_partition_constraintdef",
             "pg_get_statisticsobjdef",
             "pg_get_statisticsobjdef_columns",
-            "pg_tablespace_location")) {
+            "pg_get_statisticsobjdef_expressions")) {
       table.any(definition, (_, _) -> null);
     }
     table.any("pg_relation_is_publishable", (_, _) -> false);
@@ -160,7 +158,7 @@ final class SessionFunctions {
             return null;
           }
           @Nullable SqlType type = Types.find(oid.intValue());
-          if (type != null && a[1] == null) {
+          if (type != null && a[1] == null && !Extension.has(type)) {
             return type.displayName();
           }
           int modifier = a[1] instanceof Integer given ? given : -1;

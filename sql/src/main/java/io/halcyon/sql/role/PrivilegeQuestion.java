@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record PrivilegeQuestion(
     CatalogSnapshot catalog, Authority own, Function<String, @Nullable Long> relation) {
   private static final int PG_AUTHID = 1260;
+  private static final int PG_SHADOW = 12_005;
   private static final String GRANTABLE = " WITH GRANT OPTION";
 
   /// @param role name or OID; null for the session's
@@ -81,7 +82,7 @@ public record PrivilegeQuestion(
             object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC.id();
         boolean looks =
             each == Privilege.SELECT || each == Privilege.USAGE || each == Privilege.EXECUTE;
-        return (ofSystem && looks && object != PG_AUTHID)
+        return (ofSystem && looks && object != PG_AUTHID && object != PG_SHADOW)
             || authority.mayOnColumn(each, object, column);
       }
     }

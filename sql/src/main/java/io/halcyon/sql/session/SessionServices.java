@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.CatalogInquiry;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
@@ -192,6 +193,12 @@ public interface SessionServices {
   /// @param brief whether the schema of its table is left out if the search path has it
   default @Nullable String triggerDefinition(long oid, boolean brief) {
     return null;
+  }
+
+  /// Returns the result of a function that reads the system catalogs; a list for a set.
+  default @Nullable Object inquire(
+      CatalogInquiry inquiry, List<Object> arguments, SessionContext session) {
+    throw SqlError.unsupported("a catalog function outside of a session");
   }
 
   /// Returns whether policies decide which rows a table has for the session's user.

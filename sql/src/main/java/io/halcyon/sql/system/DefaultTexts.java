@@ -15,6 +15,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Defaults as PostgreSQL shows them. ORMs take those of constants apart, and give their values to
@@ -85,13 +86,19 @@ final class DefaultTexts {
   private static String literal(
       String written, SqlType type, List<String> path, CatalogSnapshot catalog) {
     // Those of other types would need a session, or lose what only their column's modifier means.
+    SqlType single = type.isArray() ? Types.elementOf(type) : type;
     boolean rewritten =
-        ("BND".indexOf(type.category()) >= 0 && !Types.namesObjects(type))
-            || type.equals(Types.JSONB);
+        ("BNDSIR".indexOf(single.category()) >= 0 && !Types.namesObjects(single))
+            || List.of(Types.JSONB, Types.JSON, Types.UUID, Types.BYTEA).contains(single);
     SessionContext session = SessionContext.FOR_TEXTS;
+    // Labels are respelled as texts, which needs no version of their type.
+    SqlType as =
+        type.isArray() && single.kind() == SqlType.Kind.ENUM
+            ? Objects.requireNonNull(Types.arrayOf(Types.TEXT))
+            : type;
     String text =
-        rewritten
-            ? TextFormats.write(type, TextFormats.read(type, -1, written, session), session)
+        rewritten || !as.equals(type)
+            ? TextFormats.write(as, TextFormats.read(as, -1, written, session), session)
             : written;
     if (type.equals(Types.BOOL)) {
       return Boolean.toString(text.equals("t"));

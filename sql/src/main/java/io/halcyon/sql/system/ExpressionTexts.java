@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.RowExpressions;
@@ -67,6 +68,15 @@ final class ExpressionTexts {
                 catalog.find(id(found)) instanceof SequenceDescriptor sequence
                     ? named(sequence, path, catalog)
                     : found.group()));
+  }
+
+  /// Returns an expression over a table as `pg_get_expr` does: an operation is in parentheses.
+  static String enclosed(
+      String stored, Relation table, List<String> path, CatalogSnapshot catalog) {
+    String text = shown(stored, Over.table(table), path, catalog);
+    return new Parser(ParserConfig.DEFAULT).expression(stored) instanceof Expression.Operation
+        ? "(" + text + ")"
+        : text;
   }
 
   /// Returns the ids of the sequences that a stored text names.

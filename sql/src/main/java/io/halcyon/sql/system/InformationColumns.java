@@ -14,19 +14,13 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Domain;
-import io.halcyon.sql.type.NumericModifier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
-import io.halcyon.sql.type.Types;
+import io.halcyon.sql.type.TypeLimits;
 import java.util.List;
 
-/// `information_schema.columns`, and `element_types` for what arrays among them are made of.
-/// Stateless.
+/// Columns, domains and composite types in `information_schema`. Stateless.
 final class InformationColumns {
-  /// Bytes that a text may have, and that a character may take.
-  private static final int TEXT_BYTES = 1 << 30;
-
-  private static final int CHARACTER_BYTES = 4;
 
   private final CatalogSnapshot catalog;
   private final SessionContext session;
@@ -53,10 +47,7 @@ final class InformationColumns {
         SystemTable.of(
             "information_schema.user_defined_types",
             (catalog, session, rows) ->
-                new InformationColumns(catalog, session, rows).composites()),
-        SystemTable.of(
-            "information_schema.element_types",
-            (catalog, session, rows) -> new InformationColumns(catalog, session, rows).elements()));
+                new InformationColumns(catalog, session, rows).composites()));
   }
 
   private void columns() {
@@ -154,7 +145,7 @@ final class InformationColumns {
             .set("table_name", table)
             .set("column_name", name)
             .set("ordinal_position", number)
-            .set("is_nullable", "YES")
+            .set("is_nullable", excludesNull(type) ? "NO" : "YES")
             .set("dtd_identifier", Integer.toString(number))
             .all("NO", "is_self_referencing", "is_identity", "identity_cycle", "is_updatable")
             .set("is_generated", "NEVER");
@@ -167,6 +158,11 @@ final class InformationColumns {
     }
     type(type);
     bounds(type, modifier);
+  }
+
+  private static boolean excludesNull(SqlType type) {
+    Domain domain = type.domain();
+    return domain != null && domain.element() == null && domain.notNull();
   }
 
   private void type(SqlType type) {
@@ -186,53 +182,15 @@ final class InformationColumns {
 
   /// What there is room for in a type.
   private void bounds(SqlType type, int modifier) {
-    switch (type.oid()) {
-      case Types.VARCHAR_OID, Types.BPCHAR_OID -> {
-        boolean bounded = modifier >= 0;
-        var _ =
-            rows.set("character_maximum_length", bounded ? modifier - 4 : null)
-                .set(
-                    "character_octet_length",
-                    bounded ? (modifier - 4) * CHARACTER_BYTES : TEXT_BYTES);
-      }
-      case Types.BIT_OID, Types.VARBIT_OID -> {
-        var _ = rows.set("character_maximum_length", modifier >= 0 ? modifier : null);
-      }
-      case Types.INT2_OID, Types.INT4_OID, Types.INT8_OID -> numbers(8 * type.length(), 0);
-      case Types.FLOAT4_OID -> numbers(24, null);
-      case Types.FLOAT8_OID -> numbers(53, null);
-      case Types.NUMERIC_OID -> {
-        var _ = rows.set("numeric_precision_radix", 10);
-        if (modifier >= 0) {
-          var _ =
-              rows.set("numeric_precision", NumericModifier.precision(modifier))
-                  .set("numeric_scale", NumericModifier.scale(modifier));
-        }
-      }
-      case Types.DATE_OID -> {
-        var _ = rows.set("datetime_precision", 0);
-      }
-      case Types.TIME_OID,
-          Types.TIMETZ_OID,
-          Types.TIMESTAMP_OID,
-          Types.TIMESTAMPTZ_OID,
-          Types.INTERVAL_OID -> {
-        boolean given = modifier >= 0 && type.oid() != Types.INTERVAL_OID;
-        var _ = rows.set("datetime_precision", given ? modifier : 6);
-      }
-      default -> {
-        if (type.equals(Types.TEXT)) {
-          var _ = rows.set("character_octet_length", TEXT_BYTES);
-        }
-      }
-    }
-  }
-
-  private void numbers(int precision, @org.jspecify.annotations.Nullable Integer scale) {
+    TypeLimits limits = new TypeLimits(type.oid(), modifier);
     var _ =
-        rows.set("numeric_precision", precision)
-            .set("numeric_precision_radix", 2)
-            .set("numeric_scale", scale);
+        rows.set("character_maximum_length", limits.characters())
+            .set("character_octet_length", limits.octets())
+            .set("numeric_precision", limits.precision())
+            .set("numeric_precision_radix", limits.radix())
+            .set("numeric_scale", limits.scale())
+            .set("datetime_precision", limits.datetimePrecision())
+            .set("interval_type", limits.intervalType());
   }
 
   private void column(TableDescriptor table, ColumnDescriptor column) {
@@ -241,7 +199,7 @@ final class InformationColumns {
     String text = DefaultTexts.of(table, column, session.searchPath(), catalog);
     boolean stored = column.generated() == ColumnDescriptor.Generated.STORED;
     var _ =
-        rows.set("is_nullable", column.notNull() ? "NO" : "YES")
+        rows.set("is_nullable", column.notNull() || excludesNull(column.sqlType()) ? "NO" : "YES")
             .set("is_updatable", "YES")
             .set("column_default", column.identity() || stored ? null : text)
             .set("is_generated", stored ? "ALWAYS" : "NEVER")
@@ -265,26 +223,6 @@ final class InformationColumns {
                 .set("identity_maximum", Long.toString(sequence.max()))
                 .set("identity_minimum", Long.toString(sequence.min()))
                 .set("identity_cycle", sequence.cycle() ? "YES" : "NO");
-      }
-    }
-  }
-
-  private void elements() {
-    for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
-      if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
-        for (ColumnDescriptor column : SystemTexts.visible(table)) {
-          if (column.sqlType().isArray()) {
-            var _ =
-                rows.next()
-                    .set("object_catalog", session.database())
-                    .set("object_schema", catalog.schemaName(table.schema()))
-                    .set("object_name", table.name())
-                    .set("object_type", "TABLE")
-                    .set("collection_type_identifier", Integer.toString(column.id()))
-                    .set("dtd_identifier", "a" + column.id());
-            type(Types.elementOf(column.sqlType()));
-          }
-        }
       }
     }
   }

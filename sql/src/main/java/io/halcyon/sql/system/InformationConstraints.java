@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
@@ -48,6 +49,7 @@ final class InformationConstraints {
             "information_schema.domain_constraints",
             (catalog, session, rows) ->
                 new InformationConstraints(catalog, session, rows).ofDomains()),
+        table("constraint_table_usage", InformationConstraints::usedTables),
         table("column_domain_usage", InformationConstraints::usedDomains));
   }
 
@@ -184,6 +186,20 @@ final class InformationConstraints {
     return action.name().replace('_', ' ');
   }
 
+  private void usedTables(TableDescriptor table) {
+    for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
+      if (index.constraint() && index.unique() && user.owns(table.id())) {
+        var _ = named(table, index.name());
+        var _ = ofTable(table);
+      }
+    }
+    for (ForeignKeyDescriptor key :
+        Lists.filter(table.foreignKeys(), each -> user.owns(each.table()))) {
+      var _ = named(table, key.name());
+      var _ = ofTable(catalog.table(key.table()));
+    }
+  }
+
   private void usedColumns(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       if (index.constraint() && index.unique()) {
@@ -261,7 +277,14 @@ final class InformationConstraints {
 
   private void checks(TableDescriptor table) {
     for (CheckDescriptor check : table.checks()) {
-      var _ = named(table, check.name()).set("check_clause", "(" + check.condition() + ")");
+      var _ =
+          named(table, check.name())
+              .set(
+                  "check_clause",
+                  "("
+                      + ExpressionTexts.enclosed(
+                          check.condition(), table, session.searchPath(), catalog)
+                      + ")");
     }
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
       if (column.notNull()) {

@@ -115,7 +115,8 @@ final class InformationSchema {
 
   private static void sequences(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
-      if (descriptor instanceof SequenceDescriptor sequence) {
+      if (descriptor instanceof SequenceDescriptor sequence
+          && !DependencyGraph.isIdentity(sequence, catalog)) {
         int bits = 8 * catalog.type(sequence.type()).length();
         var _ =
             rows.next()

@@ -18,6 +18,8 @@ import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// `pg_index` and `pg_constraint`. Stateless.
 final class PgConstraints {
@@ -33,12 +35,19 @@ final class PgConstraints {
   private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table) {
-        SystemTexts.indexesOf(table).forEach(index -> index(rows, table, index));
+        SystemTexts.indexesOf(table)
+            .forEach(index ->
+                index(
+                    rows,
+                    table,
+                    index,
+                    text -> ExpressionTexts.enclosed(text, table, session.searchPath(), catalog)));
       }
     }
   }
 
-  private static void index(SystemRows rows, TableDescriptor table, IndexDescriptor index) {
+  private static void index(
+      SystemRows rows, TableDescriptor table, IndexDescriptor index, UnaryOperator<String> shown) {
     List<Integer> columns =
         new ArrayList<>(Lists.map(index.written(), IndexDescriptor.Part::column));
     columns.addAll(index.include());
@@ -51,6 +60,7 @@ final class PgConstraints {
         index.written().stream()
             .map(IndexDescriptor.Part::expression)
             .filter(Objects::nonNull)
+            .map(shown)
             .toList();
     var _ =
         rows.next()
@@ -65,9 +75,13 @@ final class PgConstraints {
             .set("indkey", vector(Types.INT2, columns))
             .set("indoption", vector(Types.INT2, options))
             .set("indcollation", vector(Types.OID, collations))
-            .set("indclass", vector(Types.OID, collations.stream().map(_ -> 0L).toList()))
+            .set(
+                "indclass",
+                vector(
+                    Types.OID,
+                    Lists.map(index.written(), part -> PgOperatorClasses.of(table, index, part))))
             .set("indexprs", expressions.isEmpty() ? null : String.join(", ", expressions))
-            .set("indpred", index.predicate())
+            .set("indpred", index.predicate() == null ? null : shown.apply(index.predicate()))
             .set("indimmediate", !index.deferrable())
             .all(true, "indisready", "indislive")
             .set("indisexclusion", index.excludes())
@@ -83,7 +97,7 @@ final class PgConstraints {
   }
 
   /// Returns an `int2vector` or `oidvector`, whose first element has the number 0.
-  private static SqlArray vector(SqlType type, List<? extends Object> values) {
+  static SqlArray vector(SqlType type, List<? extends Object> values) {
     return values.isEmpty()
         ? SqlArray.empty(type)
         : new SqlArray(type, new int[] {values.size()}, new int[] {0}, values.toArray());
@@ -101,7 +115,11 @@ final class PgConstraints {
           constraint(rows, check.id(), check.name(), "c", domain.schema(), 0);
           var _ =
               rows.set("contypid", domain.id())
-                  .set("conbin", SystemTexts.ofValue(domain, check, session.searchPath(), catalog));
+                  .set(
+                      "conbin",
+                      "("
+                          + SystemTexts.ofValue(domain, check, session.searchPath(), catalog)
+                          + ")");
         }
       }
       if (!(descriptor instanceof TableDescriptor table)) {
@@ -113,6 +131,7 @@ final class PgConstraints {
           constraint(rows, SystemTexts.constraintId(index), index.name(), type, table);
           var _ =
               rows.set("conindid", index.id())
+                  .set("conexclop", index.excludes() ? exclusionOperators(table, index) : null)
                   .set("conkey", numbers(Lists.map(index.written(), IndexDescriptor.Part::column)));
           deferral(rows, index);
         }
@@ -126,13 +145,17 @@ final class PgConstraints {
         constraint(rows, check.id(), check.name(), "c", table);
         List<Integer> columns = check.columns();
         var _ =
-            rows.set("conbin", check.condition())
+            rows.set(
+                    "conbin",
+                    ExpressionTexts.enclosed(
+                        check.condition(), table, session.searchPath(), catalog))
                 .set("convalidated", check.validated())
                 .set("conkey", columns == null ? null : numbers(columns));
       }
       for (ForeignKeyDescriptor key : table.foreignKeys()) {
         constraint(rows, key.id(), key.name(), "f", table);
         foreignKey(rows, key, catalog);
+        equalities(rows, table, key, catalog);
         deferral(rows, key);
       }
     }
@@ -180,6 +203,35 @@ final class PgConstraints {
             .set("confmatchtype", key.matchFull() ? "f" : "s")
             .set("confkey", numbers(key.referenced()))
             .set("confdelsetcols", set.isEmpty() ? null : numbers(set));
+  }
+
+  private static SqlArray exclusionOperators(TableDescriptor table, IndexDescriptor index) {
+    return SqlArray.of(
+        Types.OID,
+        Lists.map(
+            index.written(),
+            part ->
+                PgOperatorClasses.operator(
+                    part.operator().symbol(), part.typeIn(table), part.typeIn(table))));
+  }
+
+  private static void equalities(
+      SystemRows rows, TableDescriptor table, ForeignKeyDescriptor key, CatalogSnapshot catalog) {
+    List<SqlType> child = Lists.map(key.columns(), id -> table.columnById(id).sqlType());
+    List<SqlType> parent =
+        Lists.map(key.referenced(), id -> catalog.table(key.table()).columnById(id).sqlType());
+    var _ =
+        rows.set("conpfeqop", equalities(parent, child))
+            .set("conppeqop", equalities(parent, parent))
+            .set("conffeqop", equalities(child, child));
+  }
+
+  private static SqlArray equalities(List<SqlType> left, List<SqlType> right) {
+    return SqlArray.of(
+        Types.OID,
+        IntStream.range(0, left.size())
+            .mapToObj(i -> PgOperatorClasses.operator("=", left.get(i), right.get(i)))
+            .toList());
   }
 
   private static String action(ActionKind action) {

@@ -13,7 +13,8 @@ final class PgExtensions {
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_extension", PgExtensions::installed),
-        SystemTable.of("pg_catalog.pg_available_extensions", PgExtensions::available));
+        SystemTable.of("pg_catalog.pg_available_extensions", PgExtensions::available),
+        SystemTable.of("pg_catalog.pg_available_extension_versions", PgExtensions::versions));
   }
 
   private static void installed(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -42,6 +43,21 @@ final class PgExtensions {
                       ? extension.version()
                       : null)
               .set("comment", extension.comment());
+    }
+  }
+
+  private static void versions(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (SystemRow each : SystemRow.of("pg_available_extensions", catalog, session)) {
+      var _ =
+          rows.next()
+              .copy(each)
+              .set("version", each.get("default_version"))
+              .set("installed", each.get("installed_version") != null)
+              .all(true, "superuser", "trusted")
+              .set("relocatable", false)
+              .set(
+                  "schema",
+                  each.text("name").equals(Extension.PLPGSQL.sqlName()) ? "pg_catalog" : null);
     }
   }
 }

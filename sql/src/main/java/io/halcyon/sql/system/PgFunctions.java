@@ -12,16 +12,21 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_proc` and its kin, `pg_operator` and `pg_cast`: what users have made, and what is built in
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class PgFunctions {
   private static final int INTERNAL = 12;
   private static final int SQL = 14;
-  private static final int PLPGSQL = 13_563;
+  static final int PLPGSQL = 13_563;
   private static final int CASTS_FROM = 10_000;
 
   private PgFunctions() {}
@@ -58,6 +63,12 @@ final class PgFunctions {
         function(rows, function);
       }
     }
+    for (Function support : SupportFunctions.all()) {
+      Function callable = Functions.find(support.id());
+      if (callable == null || !works(callable)) {
+        function(rows, support);
+      }
+    }
     catalog.routines().all().forEach(function -> own(rows, function, catalog, session));
   }
 
@@ -68,6 +79,16 @@ final class PgFunctions {
       SessionContext session) {
     function(rows, catalog.routines().of(function.id()).signature());
     List<Parameter> all = function.parameters();
+    String defaults =
+        all.stream()
+            .flatMap(each ->
+                Stream.ofNullable(
+                    DefaultTexts.of(
+                        each.defaultText(),
+                        catalog.type(each.type()),
+                        session.searchPath(),
+                        catalog)))
+            .collect(Collectors.joining(", "));
     boolean plain = all.stream().allMatch(each -> each.mode() == Mode.IN);
     boolean named = all.stream().anyMatch(each -> !each.name().isEmpty());
     var _ =
@@ -99,6 +120,7 @@ final class PgFunctions {
             .set(
                 "proargnames",
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
+            .set("proargdefaults", defaults.isEmpty() ? null : defaults)
             .set("proconfig", DatabaseRows.config(function.settings()))
             .set("prosrc", function.body());
     if (function.aggregate() != null) {
@@ -139,6 +161,12 @@ final class PgFunctions {
               .set(
                   "routine_type",
                   function.aggregate() != null ? null : function.kind().toUpperCase(Locale.ROOT))
+              .set("parameter_style", "GENERAL")
+              .set("sql_data_access", "MODIFIES")
+              .set("schema_level_routine", "YES")
+              .set("max_dynamic_result_sets", 0)
+              .all("NO", "as_locator", "is_udt_dependent")
+              .set("dtd_identifier", function.procedure() ? null : "0")
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())
@@ -196,7 +224,11 @@ final class PgFunctions {
         rows.next()
             .set("oid", function.id())
             .set("proname", function.name())
-            .set("pronamespace", PgServer.PG_CATALOG)
+            .set(
+                "pronamespace",
+                function.name().startsWith("_pg_")
+                    ? PgServer.INFORMATION_SCHEMA
+                    : PgServer.PG_CATALOG)
             .set("proowner", PgServer.OWNER)
             .set("prolang", INTERNAL)
             .set("procost", 1.0)
@@ -214,7 +246,32 @@ final class PgFunctions {
             .set("proargtypes", vector(function.arguments().stream().map(SqlType::oid).toList()))
             .set("proargnames", names.isEmpty() ? null : SqlArray.of(Types.TEXT, names))
             .set("prosrc", function.implementation())
+            .set(
+                "proargdefaults",
+                function.defaults().isEmpty() ? null : String.join(", ", function.defaults()))
             .all(false, "prosecdef", "proleakproof");
+    if (!function.isOfUsers() && (variadic != null || !function.outputs().isEmpty())) {
+      modes(rows, function);
+    }
+  }
+
+  /// Sets the columns of a built-in function that has output or variadic parameters.
+  private static void modes(SystemRows rows, Function function) {
+    List<Long> types = new ArrayList<>(Lists.map(function.arguments(), each -> (long) each.oid()));
+    List<String> modes = new ArrayList<>(Collections.nCopies(types.size(), "i"));
+    List<String> names = new ArrayList<>(function.argumentNames());
+    if (function.variadicElement() != null) {
+      modes.set(modes.size() - 1, "v");
+    }
+    for (Function.Output output : function.outputs()) {
+      types.add((long) output.type().oid());
+      modes.add("o");
+      names.add(output.name());
+    }
+    var _ =
+        rows.set("proallargtypes", SqlArray.of(Types.OID, types))
+            .set("proargmodes", SqlArray.of(Types.CHAR, modes))
+            .set("proargnames", names.isEmpty() ? null : SqlArray.of(Types.TEXT, names));
   }
 
   private static String volatility(Function function) {
@@ -251,7 +308,8 @@ final class PgFunctions {
                 .set("oprnegate", operator.negator())
                 .set("oprcode", operator.function())
                 .all(0, "oprrest", "oprjoin")
-                .all(false, "oprcanmerge", "oprcanhash");
+                .all(false, "oprcanmerge", "oprcanhash")
+                .copy(RecordedRows.find("pg_operator", operator.id()));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.bind.ColumnNames;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -12,14 +13,20 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// `pg_class`, `pg_attribute` and `pg_attrdef`. Stateless.
@@ -46,6 +53,11 @@ final class PgRelations {
             }));
   }
 
+  /// Returns the OID of an index's access method.
+  static long methodOf(IndexDescriptor index) {
+    return Objects.requireNonNull(METHODS.get(SystemTexts.method(index)));
+  }
+
   private static void classes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (SystemTable table : SystemTables.all()) {
       RelationDescriptor relation = table.relation();
@@ -53,6 +65,12 @@ final class PgRelations {
       long schema = PgServer.schemaId(relation.schema(), catalog);
       String kind = table.view() ? "v" : "r";
       relation(rows, relation.id(), relation.name(), schema, kind, width);
+      var _ =
+          rows.set("reltype", table.rowType().oid())
+              .set("relisshared", table.shared())
+              .set("relam", table.view() ? 0 : HEAP)
+              .set("relreplident", "n")
+              .set("relacl", PgInitialPrivileges.of(table, catalog, session));
     }
     for (Descriptor descriptor : catalog.all()) {
       switch (descriptor) {
@@ -110,7 +128,7 @@ final class PgRelations {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
-          rows.set("relam", METHODS.get(SystemTexts.method(index)))
+          rows.set("relam", methodOf(index))
               .set("relreplident", "n")
               .set("reloptions", index.local() ? DatabaseRows.config(Map.of("local", true)) : null)
               .set("relowner", catalog.owner(table.id()).id());
@@ -125,7 +143,7 @@ final class PgRelations {
             .set("relname", name)
             .set("relnamespace", schema)
             .set("relowner", PgServer.OWNER)
-            .set("relfilenode", kind.equals("v") ? 0 : id)
+            .set("relfilenode", kind.equals("v") || kind.equals("c") ? 0 : id)
             .set("reltuples", -1.0)
             .set("relpersistence", schema == SchemaDescriptor.TEMPORARY.id() ? "t" : "p")
             .set("relkind", kind)
@@ -178,6 +196,7 @@ final class PgRelations {
     int number = 1;
     for (RelationDescriptor.Column column : computed.columns()) {
       attribute(rows, computed.id(), column.name(), column.type(), number++, -1);
+      var _ = rows.set("attnotnull", computed.kind() == RelationDescriptor.Kind.SEQUENCE);
     }
   }
 
@@ -195,7 +214,7 @@ final class PgRelations {
         number = shown.nextClearBit(number + 1)) {
       attribute(
           rows, table.id(), "........pg.dropped." + number + "........", Types.INT4, number, -1);
-      var _ = rows.set("atttypid", 0).set("attisdropped", true);
+      var _ = rows.all(0, "atttypid", "attstattarget").set("attisdropped", true);
     }
   }
 
@@ -212,23 +231,45 @@ final class PgRelations {
         rows.set("attnotnull", column.notNull())
             .set("atthasdef", column.defaultText() != null && !column.identity())
             .set("attidentity", identity)
+            .set("atthasmissing", column.missing() != null)
+            .set(
+                "attmissingval",
+                column.missing() == null
+                    ? null
+                    : SqlArray.of(Types.TEXT, List.of(column.missing())))
             .set("attgenerated", stored ? "s" : "");
   }
 
   private static void parts(
       SystemRows rows, TableDescriptor table, IndexDescriptor index, CatalogSnapshot catalog) {
+    Set<String> taken = new HashSet<>();
     int number = 1;
     for (IndexDescriptor.Part part : index.written()) {
       boolean expression = part.column() == 0;
       SqlType type =
           expression ? catalog.type(part.type()) : table.columnById(part.column()).sqlType();
-      String name = expression ? "expr" : table.columnById(part.column()).name();
-      attribute(rows, index.id(), name, type, number++, -1);
+      int modifier = expression ? -1 : table.columnById(part.column()).modifier();
+      attribute(rows, index.id(), partName(table, part, taken), type, number++, modifier);
     }
     for (int id : index.include()) {
       ColumnDescriptor column = table.columnById(id);
-      attribute(rows, index.id(), column.name(), column.sqlType(), number++, -1);
+      attribute(rows, index.id(), column.name(), column.sqlType(), number++, column.modifier());
     }
+  }
+
+  private static String partName(
+      TableDescriptor table, IndexDescriptor.Part part, Set<String> taken) {
+    String expression = part.expression();
+    String stem =
+        expression == null
+            ? table.columnById(part.column()).name()
+            : ColumnNames.of(new Parser(ParserConfig.DEFAULT).expression(expression))
+                .replace("?column?", "expr");
+    String name = stem;
+    for (int suffix = 1; !taken.add(name); suffix++) {
+      name = stem + suffix;
+    }
+    return name;
   }
 
   private static void attribute(
@@ -244,14 +285,12 @@ final class PgRelations {
             .set("attndims", type.isArray() ? 1 : 0)
             .set("attcacheoff", -1)
             .set("atttypmod", type.domain() == null ? modifier : -1)
-            .set("attbyval", type.length() > 0 && type.length() <= Long.BYTES)
-            .set("attalign", "i")
-            .set("attstorage", type.length() < 0 ? "x" : "p")
             .set("attcollation", type.collatable() ? PgServer.DEFAULT_COLLATION : 0)
             .set("attislocal", true)
             .set("attinhcount", 0)
             .all("", "attcompression", "attidentity", "attgenerated")
             .all(false, "attnotnull", "atthasdef", "atthasmissing", "attisdropped");
+    TypeStorage.ofAttribute(rows, type);
   }
 
   /// Returns the OID of a column's default.

@@ -12,18 +12,17 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.session.SessionServices.Setting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of `pg_catalog` about schemas, databases, settings, and comments. Stateless.
+/// The tables of `pg_catalog` about schemas, databases and comments. Stateless.
 final class PgServer {
   static final long OWNER = 10;
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
-  private static final long INFORMATION_SCHEMA = 13_000;
+  static final long INFORMATION_SCHEMA = 13_000;
   private static final long TRIGGERS = 2620;
   static final long TABLESPACE = 1663;
 
@@ -42,17 +41,17 @@ final class PgServer {
                     .set("oid", TABLESPACE)
                     .set("spcname", "pg_default")
                     .set("spcowner", OWNER)),
-        SystemTable.of("pg_catalog.pg_ts_config", PgServer::configurations),
         SystemTable.of("pg_catalog.pg_authid", RoleRows::secrets),
         SystemTable.of("pg_catalog.pg_roles", RoleRows::roles),
         SystemTable.of("pg_catalog.pg_user", RoleRows::users),
+        SystemTable.of("pg_catalog.pg_shadow", RoleRows::shadow),
+        SystemTable.of("pg_catalog.pg_group", RoleRows::groups),
         SystemTable.of("pg_catalog.pg_auth_members", RoleRows::members),
         SystemTable.own(
             9_000,
             "halcyon_key_privileges",
             "grantee name,prefix text,privilege_type text",
             RoleRows::keys),
-        SystemTable.of("pg_catalog.pg_settings", PgServer::settings),
         SystemTable.of("pg_catalog.pg_collation", PgServer::collations),
         SystemTable.of("pg_catalog.pg_description", PgServer::descriptions));
   }
@@ -69,9 +68,19 @@ final class PgServer {
     };
   }
 
+  /// The inverse of {@link #schemaId}.
+  static String schemaName(long id, CatalogSnapshot catalog) {
+    if (id == PG_CATALOG) {
+      return "pg_catalog";
+    }
+    return id == INFORMATION_SCHEMA ? "information_schema" : catalog.schemaName((int) id);
+  }
+
   private static void schemas(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    schema(rows, PG_CATALOG, "pg_catalog");
-    schema(rows, INFORMATION_SCHEMA, "information_schema");
+    for (String name : List.of("pg_catalog", "information_schema")) {
+      schema(rows, schemaId(name, catalog), name);
+      var _ = rows.set("nspacl", PgInitialPrivileges.ofSchemas(catalog, session));
+    }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof SchemaDescriptor schema) {
         schema(rows, schema.id(), schema.name());
@@ -84,25 +93,6 @@ final class PgServer {
 
   private static void schema(SystemRows rows, long id, String name) {
     var _ = rows.next().set("oid", id).set("nspname", name).set("nspowner", OWNER);
-  }
-
-  private static void settings(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Setting setting : session.services().settings()) {
-      boolean time = setting.name().endsWith("_timeout");
-      boolean number = setting.value().matches("-?\\d+");
-      boolean truth = setting.value().equals("on") || setting.value().equals("off");
-      var _ =
-          rows.next()
-              .set("name", setting.name())
-              .set("setting", setting.value())
-              .set("unit", time ? "ms" : null)
-              .set("category", setting.fixed() ? "Preset Options" : "Client Connection Defaults")
-              .set("context", setting.fixed() ? "internal" : "user")
-              .set("vartype", truth ? "bool" : number ? "integer" : "string")
-              .set("source", setting.value().equals(setting.initial()) ? "default" : "session")
-              .all(setting.initial(), "boot_val", "reset_val")
-              .set("pending_restart", false);
-    }
   }
 
   private static void collations(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -124,21 +114,11 @@ final class PgServer {
             .all(locale, "collcollate", "collctype");
   }
 
-  private static void configurations(
-      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Configuration each : Configuration.values()) {
-      var _ =
-          rows.next()
-              .set("oid", each.oid())
-              .set("cfgname", each.sqlName())
-              .set("cfgnamespace", PG_CATALOG)
-              .set("cfgowner", OWNER)
-              .set("cfgparser", 0);
-    }
-  }
-
   private static void descriptions(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Extension extension : InstalledExtensions.of(catalog).all().keySet()) {
+      comment(rows, extension.oid(), ObjectClass.EXTENSION.oid(), 0, extension.comment());
+    }
     for (Descriptor descriptor : catalog.all()) {
       if (!(descriptor instanceof DatabaseDescriptor)) {
         comment(rows, descriptor.id(), catalogOf(descriptor), 0, descriptor.comment());
@@ -153,7 +133,7 @@ final class PgServer {
           comment(rows, table.id(), catalogOf(table), column.id(), column.comment());
         }
         SystemTexts.constraintComments(table)
-            .forEach((id, text) -> comment(rows, id, PgDependencies.CONSTRAINTS, 0, text));
+            .forEach((id, text) -> comment(rows, id, ObjectClass.CONSTRAINT.oid(), 0, text));
         for (Policy policy : table.security().policies()) {
           comment(rows, policy.id(), PgPolicies.CATALOG, 0, policy.comment());
         }

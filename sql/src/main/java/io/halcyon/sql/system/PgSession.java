@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 
 /// The views of `pg_catalog` about the session that reads them, and the time zones as of its
 /// transaction. Stateless.
@@ -23,6 +24,7 @@ final class PgSession {
         SystemTable.of("pg_catalog.pg_cursors", (_, session, rows) -> cursors(session, rows)),
         SystemTable.of(
             "pg_catalog.pg_prepared_statements", (_, session, rows) -> statements(session, rows)),
+        SystemTable.of("pg_catalog.pg_timezone_abbrevs", (_, _, rows) -> abbreviations(rows)),
         SystemTable.of("pg_catalog.pg_timezone_names", (_, session, rows) -> zones(session, rows)));
   }
 
@@ -65,5 +67,17 @@ final class PgSession {
               .set("utc_offset", new Interval(0, 0, seconds * Calendar.MICROS_PER_SECOND))
               .set("is_dst", zone.getRules().isDaylightSavings(now));
     }
+  }
+
+  private static void abbreviations(SystemRows rows) {
+    TimeZones.allAbbreviations()
+        .forEach((lower, seconds) -> {
+          String name = lower.toUpperCase(Locale.ROOT);
+          var _ =
+              rows.next()
+                  .set("abbrev", name)
+                  .set("utc_offset", new Interval(0, 0, seconds * Calendar.MICROS_PER_SECOND))
+                  .set("is_dst", RecordedRows.of("pg_timezone_abbrevs").containsKey(name));
+        });
   }
 }

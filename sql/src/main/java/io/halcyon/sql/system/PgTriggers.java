@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -12,6 +13,10 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.SqlArray;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +64,17 @@ public final class PgTriggers {
     return List.of(
         SystemTable.of(
             "pg_catalog.pg_trigger",
-            (catalog, _, rows) -> {
-              all(catalog).forEach(trigger -> add(trigger, rows));
-              TriggerText.all(catalog).forEach(each -> add(each.table(), each.trigger(), rows));
+            (catalog, session, rows) -> {
+              CatalogView reader = new CatalogView(catalog, session.searchPath(), Map.of());
+              all(catalog).forEach(trigger -> add(trigger, catalog, rows));
+              TriggerText.all(catalog)
+                  .forEach(each -> {
+                    add(each.table(), each.trigger(), rows);
+                    var _ = rows.set("tgqual", each.condition(reader));
+                  });
             }),
-        SystemTable.of("information_schema.triggers", PgTriggers::standard));
+        SystemTable.of("information_schema.triggers", PgTriggers::standard),
+        SystemTable.of("information_schema.triggered_update_columns", PgTriggers::updateColumns));
   }
 
   private static void add(Relation table, TriggerDescriptor trigger, SystemRows rows) {
@@ -89,6 +100,8 @@ public final class PgTriggers {
             .set("tgtype", type)
             .set("tgenabled", trigger.enabled() ? "O" : "D")
             .set("tgnargs", trigger.arguments().size())
+            .set("tgattr", PgConstraints.vector(Types.INT2, trigger.columns()))
+            .set("tgargs", arguments(trigger.arguments()))
             .set("tgisinternal", false)
             .set("tgdeferrable", trigger.deferrable())
             .set("tginitdeferred", trigger.initiallyDeferred())
@@ -96,6 +109,45 @@ public final class PgTriggers {
             .set("tgoldtable", trigger.oldTable())
             .set("tgnewtable", trigger.newTable())
             .all(0, "tgparentid", "tgconstrrelid", "tgconstrindid");
+  }
+
+  private static Bytes arguments(List<String> arguments) {
+    return new Bytes(
+        String.join("", Lists.map(arguments, each -> each + '\0'))
+            .getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void updateColumns(
+      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor object : Shown.CONSTRAINTS.objects(catalog, session)) {
+      if (object instanceof TableDescriptor table) {
+        String schema = catalog.schemaName(table.schema());
+        for (TriggerDescriptor trigger : table.triggers()) {
+          trigger
+              .columns()
+              .forEach(column ->
+                  rows.next()
+                      .qualified("trigger", session, schema, trigger.name())
+                      .set("event_object_catalog", session.database())
+                      .set("event_object_schema", schema)
+                      .set("event_object_table", table.name())
+                      .set("event_object_column", table.columnById(column).name()));
+        }
+      }
+    }
+  }
+
+  /// Returns a trigger's place, from 1, among those that fire at the same point.
+  private static int order(TriggerText text, TriggerDescriptor.Event event) {
+    TriggerDescriptor own = text.trigger();
+    return 1
+        + Lists.filter(
+                text.table().triggers(),
+                each ->
+                    each.events().contains(event)
+                        && each.before() == own.before()
+                        && each.eachRow() == own.eachRow())
+            .indexOf(own);
   }
 
   private static void standard(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -121,6 +173,7 @@ public final class PgTriggers {
                 .set(
                     "action_condition",
                     user.owns(text.table().id()) ? text.condition(reader) : null)
+                .set("action_order", order(text, event))
                 .set("action_statement", text.action(reader))
                 .set("action_orientation", text.orientation())
                 .set("action_timing", text.timing())
@@ -143,8 +196,9 @@ public final class PgTriggers {
     return all;
   }
 
-  private static void add(Trigger trigger, SystemRows rows) {
+  private static void add(Trigger trigger, CatalogSnapshot catalog, SystemRows rows) {
     ForeignKeyDescriptor key = trigger.key();
+    IndexDescriptor index = catalog.table(key.table()).indexNumbered(key.index());
     boolean disabled = trigger.onChild() ? key.childDisabled() : key.parentDisabled();
     var _ =
         rows.next()
@@ -158,7 +212,10 @@ public final class PgTriggers {
             .set("tgconstraint", key.id())
             .set("tgdeferrable", key.deferrable())
             .set("tginitdeferred", key.initiallyDeferred())
-            .all(0, "tgparentid", "tgfoid", "tgconstrindid", "tgnargs");
+            .set("tgconstrindid", index == null ? 0 : index.id())
+            .set("tgattr", SqlArray.empty(Types.INT2))
+            .set("tgargs", arguments(List.of()))
+            .all(0, "tgparentid", "tgfoid", "tgnargs");
   }
 
   /// Returns what a trigger does, in the words of `CREATE TRIGGER` as far as they go; null if there

@@ -18,8 +18,6 @@ import java.util.Objects;
 
 /// `pg_type`, `pg_enum` and `pg_range`. Stateless.
 final class PgTypes {
-  /// Input function of arrays, by which drivers know them.
-  private static final long ARRAY_IN = 750;
 
   private PgTypes() {}
 
@@ -37,7 +35,8 @@ final class PgTypes {
               .set("rngtypid", type.range().oid())
               .set("rngsubtype", type.subtype().oid())
               .set("rngmultitypid", type.multirange().oid())
-              .all(0, "rngcollation", "rngsubopc", "rngcanonical", "rngsubdiff");
+              .set("rngcollation", 0)
+              .copy(RecordedRows.find("pg_range", type.range().oid()));
     }
   }
 
@@ -46,6 +45,10 @@ final class PgTypes {
         PgServer.schemaId(InstalledExtensions.of(catalog).schemaOf(Extension.CITEXT), catalog);
     for (SqlType type : Types.all()) {
       type(rows, type, Extension.has(type) ? ofCitext : PgServer.PG_CATALOG, PgServer.OWNER);
+    }
+    for (SystemTable table : SystemTables.all()) {
+      long schema = PgServer.schemaId(table.relation().schema(), catalog);
+      withArray(rows, table.rowType(), schema, PgServer.OWNER, table.relation().id());
     }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {
@@ -70,7 +73,7 @@ final class PgTypes {
   }
 
   private static void withArray(
-      SystemRows rows, SqlType type, int schema, int owner, int relation) {
+      SystemRows rows, SqlType type, long schema, long owner, long relation) {
     type(rows, type, schema, owner);
     var _ = rows.set("typrelid", relation);
     type(rows, Objects.requireNonNull(Types.arrayOf(type)), schema, owner);
@@ -81,8 +84,10 @@ final class PgTypes {
     SqlType type = catalog.type(domain.type());
     String text = DefaultTexts.of(domain.defaultText(), type, session.searchPath(), catalog);
     type(rows, type, domain.schema(), catalog.owner(domain.id()).id());
+    TypeStorage.ofDomain(rows);
     var _ =
         rows.set("oid", domain.id())
+            .set("typndims", type.isArray() ? 1 : 0)
             .set("typname", domain.name())
             .set("typtype", "d")
             .set("typispreferred", false)
@@ -99,7 +104,8 @@ final class PgTypes {
       var _ =
           rows.set("oid", array.declaredOid())
               .set("typname", "_" + domain.name())
-              .set("typelem", domain.id());
+              .set("typelem", domain.id())
+              .all(0, "typmodin", "typmodout");
     }
   }
 
@@ -121,7 +127,6 @@ final class PgTypes {
             .set("typnamespace", schema)
             .set("typowner", owner)
             .set("typlen", type.length())
-            .set("typbyval", type.length() > 0 && type.length() <= Long.BYTES)
             .set("typtype", kind)
             .set("typcategory", String.valueOf(type.category()))
             .set("typispreferred", type.preferred())
@@ -129,14 +134,11 @@ final class PgTypes {
             .set("typdelim", String.valueOf(type.delimiter()))
             .set("typelem", type.elementOid())
             .set("typarray", type.arrayOid())
-            .set("typinput", type.isArray() ? ARRAY_IN : 0)
-            .set("typalign", "i")
-            .set("typstorage", type.length() < 0 ? "x" : "p")
             .set("typnotnull", false)
             .set("typtypmod", -1)
             .set("typcollation", type.collatable() ? PgServer.DEFAULT_COLLATION : 0)
-            .all(0, "typrelid", "typsubscript", "typoutput", "typreceive", "typsend", "typmodin")
-            .all(0, "typmodout", "typanalyze", "typbasetype", "typndims");
+            .all(0, "typrelid", "typbasetype", "typndims");
+    TypeStorage.ofType(rows, type);
   }
 
   private static void labels(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

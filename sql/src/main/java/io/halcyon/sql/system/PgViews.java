@@ -1,8 +1,10 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -27,6 +29,14 @@ final class PgViews {
   }
 
   private static void tables(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (SystemTable table : Lists.filter(SystemTables.all(), each -> !each.view())) {
+      var _ =
+          rows.next()
+              .set("schemaname", table.relation().schema())
+              .set("tablename", table.relation().name())
+              .set("tableowner", Rights.name(RoleDescriptor.FIRST, catalog, session))
+              .all(false, "hasindexes", "hastriggers", "rowsecurity", "hasrules");
+    }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
         boolean keys = !table.foreignKeys().isEmpty() || !catalog.referring(table.id()).isEmpty();
@@ -72,6 +82,13 @@ final class PgViews {
   }
 
   private static void views(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (SystemTable view : Lists.filter(SystemTables.all(), SystemTable::view)) {
+      var _ =
+          rows.next()
+              .set("schemaname", view.relation().schema())
+              .set("viewname", view.relation().name())
+              .set("viewowner", Rights.name(RoleDescriptor.FIRST, catalog, session));
+    }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof ViewDescriptor view) {
         var _ =

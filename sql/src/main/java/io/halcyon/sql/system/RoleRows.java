@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -10,7 +11,12 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.KeyRights;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The tables of `pg_catalog` about roles. Stateless.
 final class RoleRows {
@@ -71,6 +77,33 @@ final class RoleRows {
                 .set("usebypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
                 .set("userepl", false);
       }
+    }
+  }
+
+  static void shadow(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    if (!Authority.of(catalog, session).isSuperuser()) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for view pg_shadow");
+    }
+    for (SystemRow user : SystemRow.of("pg_user", catalog, session)) {
+      if (catalog.find((int) user.number("usesysid")) instanceof RoleDescriptor role) {
+        var _ = rows.next().copy(user).set("passwd", role.password());
+      }
+    }
+  }
+
+  static void groups(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Map<Integer, List<Long>> members = new HashMap<>();
+    for (RoleDescriptor role : all(catalog)) {
+      role.memberOf()
+          .forEach(group ->
+              members.computeIfAbsent(group, _ -> new ArrayList<>()).add((long) role.id()));
+    }
+    for (RoleDescriptor role : Lists.filter(all(catalog), each -> !each.is(Attribute.LOGIN))) {
+      var _ =
+          rows.next()
+              .set("groname", Rights.name(role, catalog, session))
+              .set("grosysid", role.id())
+              .set("grolist", SqlArray.of(Types.OID, members.getOrDefault(role.id(), List.of())));
     }
   }
 

@@ -1,11 +1,18 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Rows of a system table in the making, by the names of its columns. What is not set is NULL. Not
@@ -30,14 +37,20 @@ final class SystemRows {
     return this;
   }
 
-  /// Sets a column of the row; whole numbers may be given as any of them.
+  /// Sets a column of the row; whole numbers may be given as any of them, and ACLs as texts.
   SystemRows set(String column, @Nullable Object value) {
     Integer ordinal = ordinals.get(column);
     if (ordinal == null) {
       throw new IllegalArgumentException("no column " + column + " in " + relation.name());
     }
-    boolean wide = relation.columns().get(ordinal).type().carrier() == Carrier.LONG;
-    row[ordinal] = wide && value instanceof Integer number ? (Long) number.longValue() : value;
+    SqlType type = relation.columns().get(ordinal).type();
+    row[ordinal] =
+        switch (value) {
+          case Integer number when type.carrier() == Carrier.LONG -> (Object) number.longValue();
+          case SqlArray items when type.name().equals("_aclitem") ->
+              SqlArray.of(Types.elementOf(type), items.elements());
+          case null, default -> value;
+        };
     return this;
   }
 
@@ -51,5 +64,31 @@ final class SystemRows {
 
   List<@Nullable Object[]> list() {
     return rows;
+  }
+
+  /// Sets the columns that a row of another table has too; none if it is null.
+  SystemRows copy(@Nullable SystemRow other) {
+    if (other != null) {
+      other.ordinals().keySet().stream()
+          .filter(ordinals::containsKey)
+          .forEach(column -> set(column, other.get(column)));
+    }
+    return this;
+  }
+
+  /// Sets the three columns by which `information_schema` names an object.
+  SystemRows qualified(String prefix, SessionContext session, String schema, String name) {
+    return set(prefix + "_catalog", session.database())
+        .set(prefix + "_schema", schema)
+        .set(prefix + "_name", name);
+  }
+
+  List<SystemRow> named() {
+    return rows.stream().map(values -> new SystemRow(ordinals, values)).toList();
+  }
+
+  void removeDuplicates() {
+    Set<List<@Nullable Object>> seen = new HashSet<>();
+    rows.removeIf(values -> !seen.add(Arrays.asList(values)));
   }
 }

@@ -17,11 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// is one.
 ///
 /// @param view whether it is a view there
-record SystemTable(RelationDescriptor relation, boolean view, Source source) {
+/// @param shared whether it has the same rows in all databases
+record SystemTable(
+    RelationDescriptor relation, boolean view, boolean shared, SqlType rowType, Source source) {
   /// What makes the rows.
   interface Source {
     void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows);
   }
+
+  /// How many OIDs are reserved for Halcyon's own views; those of their types follow.
+  private static final int OWN_OIDS = 100;
 
   private static final Map<String, String[]> DEFINITIONS = new HashMap<>();
 
@@ -41,7 +46,13 @@ record SystemTable(RelationDescriptor relation, boolean view, Source source) {
   /// @param oid one that no other relation has
   /// @param columns with their types, separated by commas
   static SystemTable own(int oid, String name, String columns, Source source) {
-    return of(new String[] {Integer.toString(oid), "pg_catalog", name, "v", columns}, source);
+    String rowType = Integer.toString(oid + OWN_OIDS);
+    String arrayType = Integer.toString(oid + 2 * OWN_OIDS);
+    return of(
+        new String[] {
+          Integer.toString(oid), "pg_catalog", name, "v", columns, rowType, arrayType, "0"
+        },
+        source);
   }
 
   private static SystemTable of(String[] row, Source source) {
@@ -54,7 +65,9 @@ record SystemTable(RelationDescriptor relation, boolean view, Source source) {
     RelationDescriptor relation =
         new RelationDescriptor(
             Long.parseLong(row[0]), 1, row[1], row[2], made, RelationDescriptor.Kind.VIRTUAL, null);
-    return new SystemTable(relation, row[3].equals("v"), source);
+    SqlType rowType =
+        Types.compositeOf(Integer.parseInt(row[5]), row[2], Integer.parseInt(row[6]), List.of());
+    return new SystemTable(relation, row[3].equals("v"), row[7].equals("1"), rowType, source);
   }
 
   List<@Nullable Object[]> rows(CatalogSnapshot catalog, SessionContext session) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,6 +38,12 @@ public final class SystemTables implements Tables {
               PgConstraints.tables(),
               PgDependencies.tables(),
               PgTypes.tables(),
+              PgOperatorClasses.tables(),
+              PgSharedDependencies.tables(),
+              PgTextSearch.tables(),
+              PgSettings.tables(),
+              PgInitialPrivileges.tables(),
+              PgEncodings.tables(),
               PgFunctions.tables(),
               PgServer.tables(),
               PgViews.tables(),
@@ -52,6 +59,9 @@ public final class SystemTables implements Tables {
               InformationSchema.tables(),
               InformationRights.tables(),
               InformationColumns.tables(),
+              InformationTypeUsage.tables(),
+              InformationDependencies.tables(),
+              InformationObjectPrivileges.tables(),
               InformationConstraints.tables())
           .flatMap(List::stream)
           .toList();
@@ -81,6 +91,14 @@ public final class SystemTables implements Tables {
 
   static List<SystemTable> all() {
     return ALL;
+  }
+
+  /// @param name in `pg_catalog` if it begins with `pg_`, else in `information_schema`
+  static SystemTable named(String name) {
+    String schema = name.startsWith("pg_") ? "pg_catalog" : "information_schema";
+    RelationDescriptor relation =
+        Objects.requireNonNull(BY_NAME.getOrDefault(schema, Map.of()).get(name), name);
+    return Objects.requireNonNull(BY_ID.get(relation.id()));
   }
 
   /// Returns a system table by its OID; null if there is none.

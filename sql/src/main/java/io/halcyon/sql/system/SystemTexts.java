@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.RelationDescriptor;
@@ -152,6 +153,19 @@ public final class SystemTexts {
   public static @Nullable String sequenceOf(long relation, String column, CatalogSnapshot catalog) {
     ColumnDescriptor found =
         catalog.find((int) relation) instanceof TableDescriptor table ? table.column(column) : null;
+    RelationDescriptor described =
+        catalog.find((int) relation) instanceof Relation stored
+            ? catalog.described(stored)
+            : SystemTables.find(relation);
+    if (found == null
+        && described != null
+        && Lists.any(described.columns(), each -> !each.hidden() && each.name().equals(column))) {
+      return null;
+    }
+    // An index or a composite type.
+    if (described == null && ObjectDirectory.of(catalog).columns(relation).containsValue(column)) {
+      return null;
+    }
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_COLUMN,
@@ -193,6 +207,13 @@ public final class SystemTexts {
   /// @param part number of a column; 0 for the object
   public static @Nullable String comment(
       int oid, String system, int part, CatalogSnapshot catalog) {
+    if (system.equals("pg_extension")) {
+      return InstalledExtensions.of(catalog).all().keySet().stream()
+          .filter(each -> each.oid() == oid)
+          .map(Extension::comment)
+          .findAny()
+          .orElse(null);
+    }
     if (system.equals("pg_policy")) {
       return PgPolicies.comment(oid, catalog);
     }
@@ -294,6 +315,10 @@ public final class SystemTexts {
       return null;
     }
     IndexDescriptor index = indexOf(table, oid);
+    int included = part - 1 - index.parts().size();
+    if (part > 0 && included >= 0 && included < index.include().size()) {
+      return names(table, index.include()).get(included);
+    }
     if (part > 0) {
       return part <= index.parts().size()
           ? part(table, index.written().get(part - 1), path, catalog)
@@ -341,7 +366,7 @@ public final class SystemTexts {
     };
   }
 
-  private static IndexDescriptor indexOf(TableDescriptor table, long oid) {
+  static IndexDescriptor indexOf(TableDescriptor table, long oid) {
     return table.indexes().stream().filter(index -> index.id() == oid).findFirst().orElseThrow();
   }
 

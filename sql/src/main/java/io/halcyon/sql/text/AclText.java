@@ -4,9 +4,12 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Privileges as PostgreSQL's `aclitem` shows them: `grantee=letters/grantor`. Stateless.
 public final class AclText {
+  private static final Pattern PLAIN = Pattern.compile("\\w*");
+
   private AclText() {}
 
   /// @param grantee empty for everybody
@@ -52,6 +55,6 @@ public final class AclText {
   }
 
   private static String name(String role) {
-    return role.matches("\\w*") ? role : '"' + role.replace("\"", "\"\"") + '"';
+    return PLAIN.matcher(role).matches() ? role : '"' + role.replace("\"", "\"\"") + '"';
   }
 }

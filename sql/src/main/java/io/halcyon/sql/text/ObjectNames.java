@@ -6,7 +6,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.session.RoutineText;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Text of OIDs that stand for objects: `regclass`, `regtype` and their kin. Stateless.
 final class ObjectNames {
-  private static final long ARRAY_IN = 750;
-  private static final List<Long> ARRAY_IN_ARGUMENTS = List.of(2275L, 26L, 23L);
+
   private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
 
   private ObjectNames() {}
@@ -49,6 +48,8 @@ final class ObjectNames {
       case "regconfig" -> Configuration.named(text).oid();
       case "regproc" -> function(text, session);
       case "regprocedure" -> procedure(text, session);
+      case "regoper" -> OperatorNames.bySymbol(text);
+      case "regoperator" -> OperatorNames.bySignature(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
     };
   }
@@ -77,12 +78,12 @@ final class ObjectNames {
   /// Returns the OID of the only function of a name.
   private static Long function(String text, SessionContext session) {
     String name = text.startsWith("pg_catalog.") ? text.substring(11) : text;
-    if (name.equals("array_in")) {
-      // Nobody can call it; that the type of an array is read by it is how drivers know arrays.
-      return ARRAY_IN;
-    }
+
     List<Integer> found = own(text, session).stream().map(FunctionDescriptor::id).toList();
-    found = found.isEmpty() ? Functions.named(name).stream().map(Function::id).toList() : found;
+    found =
+        found.isEmpty()
+            ? SupportFunctions.orCallable(name).stream().map(Function::id).toList()
+            : found;
     if (found.size() == 1) {
       return (long) found.getFirst();
     }
@@ -112,15 +113,13 @@ final class ObjectNames {
       }
     }
     String name = QuotedName.parts(parts.group(1).strip()).getLast();
-    if (name.equals("array_in") && arguments.equals(ARRAY_IN_ARGUMENTS)) {
-      return ARRAY_IN;
-    }
+
     for (FunctionDescriptor function : own(parts.group(1), session)) {
       if (function.argumentTypes().stream().map(Integer::longValue).toList().equals(arguments)) {
         return (long) function.id();
       }
     }
-    for (Function function : Functions.named(name)) {
+    for (Function function : SupportFunctions.orCallable(name)) {
       if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
         return (long) function.id();
       }
@@ -129,10 +128,8 @@ final class ObjectNames {
   }
 
   private static @Nullable String signature(long oid, SessionContext session) {
-    if (oid == ARRAY_IN) {
-      return "array_in(cstring,oid,integer)";
-    }
-    Function function = Functions.find((int) oid);
+
+    Function function = SupportFunctions.orCallable((int) oid);
     return function == null
         ? null
         : function.arguments().stream()
@@ -150,6 +147,8 @@ final class ObjectNames {
           case "regtype" -> typeName(oid, session);
           case "regnamespace" -> session.services().schemaName(oid);
           case "regrole" -> roleName(oid, session);
+          case "regoper" -> OperatorNames.symbol(oid);
+          case "regoperator" -> OperatorNames.signature(oid);
           case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
           case "regproc" -> {
             RoutineText own = session.services().routineText(oid);
@@ -177,10 +176,8 @@ final class ObjectNames {
   }
 
   private static @Nullable String functionName(long oid, SessionContext session) {
-    if (oid == ARRAY_IN) {
-      return "array_in";
-    }
-    @Nullable Function function = Functions.find((int) oid);
+
+    @Nullable Function function = SupportFunctions.orCallable((int) oid);
     return function == null ? null : name(function, function.name(), session);
   }
 

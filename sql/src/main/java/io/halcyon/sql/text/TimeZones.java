@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,11 @@ public final class TimeZones {
     for (String name : names.split(" ", -1)) {
       ABBREVIATIONS.put(name, quarters * 900);
     }
+  }
+
+  /// Returns all abbreviations, in lower case, with their seconds east of Greenwich.
+  public static Map<String, Integer> allAbbreviations() {
+    return new TreeMap<>(ABBREVIATIONS);
   }
 
   /// Returns an abbreviation's seconds east of Greenwich, or null.

@@ -49,6 +49,7 @@ public final class AnswerCorpus {
       List.of(
           "actions",
           "lookalikes",
+          "catalogs",
           "references",
           "ranges",
           "exclusions",

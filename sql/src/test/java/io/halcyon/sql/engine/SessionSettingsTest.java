@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -201,5 +202,63 @@ class SessionSettingsTest {
     sql.run("insert into t values (1)");
     sql.run("set local search_path = s; delete from t");
     assertThat(sql.run("table t")).containsExactly("1");
+  }
+
+  @Test
+  void aSettingWithoutEffectSaysSo() {
+    sql.run("set geqo_threshold = 5");
+
+    assertThat(sql.notices)
+        .containsExactly("NOTICE: parameter \"geqo_threshold\" has no effect here");
+    assertThat(sql.run("select short_desc from pg_settings where name = 'geqo_threshold'"))
+        .containsExactly("Has no effect.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "array_nulls = off",
+        "transform_null_equals = on",
+        "exit_on_error = on",
+        "idle_session_timeout = '1s'",
+        "timezone_abbreviations = 'India'",
+        "lc_numeric = 'de_DE.UTF-8'"
+      })
+  void aValueThatWouldChangeResultsIsRefused(String assignment) {
+    assertThat(sql.ask("set " + assignment).lines().getFirst()).startsWith("! 0A000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"geqo = off", "bytea_output = escape", "array_nulls = on"})
+  void aSettingThatOlderRoutersRefuseIsStoredOnlyAfterTheUpgrade(String assignment) {
+    String ofRole = "alter role ann set " + assignment;
+    String ofFunction =
+        "create function f() returns int language sql as 'select 1' set " + assignment;
+    sql.storage.level = 13;
+    sql.run("create role ann; alter role ann set work_mem = '8MB'; alter role ann set a.b = 1");
+
+    assertThat(sql.ask(ofRole).lines().getFirst()).startsWith("! 55000");
+    assertThat(sql.ask(ofFunction).lines().getFirst()).startsWith("! 55000");
+    sql.storage.level = 14;
+    assertThat(sql.run(ofRole + ";" + ofFunction + "; select f()")).containsExactly("1");
+  }
+
+  @Test
+  void anInvalidValueThatAnEarlierReleaseHasStoredLocksNobodyOut() {
+    SessionRunner old = new SessionRunner(sql.storage, "test", Map.of("work_mem", "lots"));
+
+    assertThat(old.run("show work_mem")).containsExactly("4MB");
+    assertThat(old.ask("alter database halcyon set work_mem = lots").lines().getFirst())
+        .startsWith("! 22023");
+  }
+
+  @Test
+  void storedExpressionsIgnoreTheWritersByteaOutput() {
+    sql.run("create table t (b bytea, shown text generated always as (b::text) stored)");
+    sql.run("create unique index on t ((b::text)); insert into t values ('A')");
+    sql.run("set bytea_output = escape; insert into t values ('B')");
+
+    assertThat(sql.ask("insert into t values ('A')").lines().getFirst()).startsWith("! 23505");
+    assertThat(sql.run("select * from t order by b")).containsExactly("A,\\x41", "B,\\x42");
   }
 }
