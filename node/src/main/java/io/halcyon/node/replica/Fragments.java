@@ -1,5 +1,9 @@
 package io.halcyon.node.replica;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.table.MultiRangeFragment;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
@@ -91,8 +95,7 @@ final class Fragments {
     }
     requireCovered(readAt);
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
-    Function<RowVisitor, WalkEnd> walk =
-        rows -> replica.store().walk(start, end, readAt, EXAMINED_MAX, rows);
+BiFunction<List<KeyRange>, Rows, WalkEnd> walk = (ranges, rows) -> walk(ranges, readAt, rows);
     Span span = new Span(new Key(start), new Key(end));
     IntentIndex index = replica.intentIndex();
     if (!blocking.isEmpty() && index != null && index.isResolving(span)) {
@@ -102,7 +105,7 @@ final class Fragments {
               .limit(Exports.BLOCKING_MAX)
               .map(key -> ByteString.copyFrom(key.bytes()))
               .toList();
-      walk = merged::walk;
+      walk = (_, rows) -> merged.walk(rows);
     }
     if (!blocking.isEmpty()) {
       reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
@@ -153,16 +156,17 @@ final class Fragments {
 
   private Evaluated evaluate(
       ShardFragmentRequest request,
-      Function<RowVisitor, WalkEnd> walk,
+      BiFunction<List<KeyRange>, Rows, WalkEnd> walk,
       Wanted wanted,
       long deadlineNanos) {
     byte[] fragment = request.getFragment().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
-      FragmentRun run = FragmentRun.of(fragment, () -> requireBefore(deadlineNanos));
+var asked = MultiRangeFragment.of(fragment, request.getStart().toByteArray(), request.getEnd().toByteArray());
+      FragmentRun run = FragmentRun.of(asked.fragment(), () -> requireBefore(deadlineNanos));
       long begun = serving.nowNanos();
-      Rows rows = new Rows(run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos());
-      WalkEnd walked = walk.apply(rows);
+      Rows rows = new Rows(run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean());
+      WalkEnd walked = walk.apply(asked.ranges(), rows);
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(wanted.tokens != null)
@@ -186,6 +190,21 @@ final class Fragments {
     }
   }
 
+  private WalkEnd walk(List<KeyRange> ranges, long readAt, Rows rows) {
+    long shown = 0;
+    for (KeyRange range : ranges) {
+      if (rows.full.get()) {
+        return new WalkEnd(range.start(), shown);
+      }
+      WalkEnd end = replica.store().walk(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
+      shown = Math.max(shown, end.shown());
+      if (end.resumeKey() != null) {
+        return new WalkEnd(end.resumeKey(), shown);
+      }
+    }
+    return new WalkEnd(null, shown);
+  }
+
   private void requireBefore(long deadlineNanos) {
     if (serving.nowNanos() - deadlineNanos > 0) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
@@ -200,7 +219,7 @@ final class Fragments {
     }
   }
 
-  private record Rows(FragmentRun run, Wanted wanted, BooleanSupplier timeLeft)
+  private record Rows(FragmentRun run, Wanted wanted, BooleanSupplier timeLeft, AtomicBoolean full)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
@@ -226,7 +245,8 @@ final class Fragments {
 
     @Override
     public boolean take(Extract extract) {
-      return run.take(((Owned) extract).columns) && timeLeft.getAsBoolean();
+      full.set(!run.take(((Owned) extract).columns) || !timeLeft.getAsBoolean());
+return !full.get();
     }
   }
 

@@ -65,6 +65,7 @@ final class RangeWalker {
 
     // Of the batch under way.
     private int batchRows;
+    private long batchBytes;
     private long batchShown;
     private boolean batchLasts;
 
@@ -147,7 +148,8 @@ final class RangeWalker {
           if (batchRows > 0) {
             Extract extract = visitor.extract();
             if (batchLasts) {
-              watch.offer(new Stretch.Rows(at, next, keys, batchShown, extract), readAt);
+              watch.offer(
+                  new Stretch.Rows(at, next, keys, batchShown, extract), batchBytes, readAt);
             }
             ended = !visitor.take(extract);
           }
@@ -162,6 +164,7 @@ final class RangeWalker {
     /// Adds rows to a batch and moves behind them; returns how many keys that were.
     private int batch(BoundedIterator iterator) {
       batchRows = 0;
+      batchBytes = 0;
       batchLasts = true;
       int keys = 0;
       boolean more;
@@ -193,6 +196,7 @@ final class RangeWalker {
         return true;
       }
       batchRows++;
+      batchBytes += length - Layout.NEWEST_HEADER;
       return visitor.add(
           iterator.keyBuffer(),
           iterator.keyLength(),

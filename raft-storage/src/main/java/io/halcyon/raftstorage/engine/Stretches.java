@@ -21,6 +21,9 @@ final class Stretches {
   /// Fewer keys are read again, and so become part of a longer stretch sooner or later.
   static final int KEYS_MIN = 256;
 
+  /// Unless their values are as large as this, like the vectors of one list of an index.
+  private static final int VALUE_BYTES_MIN = 16 << 10;
+
   private final ScanCache cache;
   private final ConcurrentNavigableMap<byte[], Stretch> kept =
       new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
@@ -127,10 +130,10 @@ final class Stretches {
     }
 
     /// Keeps rows that were read since this began, unless they have changed or overlap others.
-    void offer(Stretch.Rows rows, long readAt) {
+    void offer(Stretch.Rows rows, long valueBytes, long readAt) {
       synchronized (cache) {
         if (spoilt
-            || rows.keys() < KEYS_MIN
+            || (rows.keys() < KEYS_MIN && valueBytes < VALUE_BYTES_MIN)
             || changed.stream().anyMatch(key -> within(key, rows.start(), rows.end()))) {
           return;
         }

@@ -155,7 +155,7 @@ class ScanCacheTest {
 
       try (Stretches.Watch watch = rows.watch(bytes("a"), bytes("c"))) {
         rows.endWrite();
-        watch.offer(new Stretch.Rows(bytes("a"), bytes("c"), BATCH, 0, visitor.extract()), 20);
+        watch.offer(new Stretch.Rows(bytes("a"), bytes("c"), BATCH, 0, visitor.extract()), 0, 20);
       }
 
       assertThat(stretches.around(bytes("b"))).isNull();

@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.statistics.TableProfile;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What the optimizer may ask about tables. No method reads a row.
 
@@ -13,6 +14,12 @@ public interface TableMetadata {
 
   /// Returns the ways to do an access, the cheapest first; at least one.
   List<AccessPath> paths(TableAccess access);
+
+  /// Returns the path by a vector index to the approximately first rows of a stored table; null if
+  /// no index has that order.
+  default @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+    return null;
+  }
 
   /// Returns which of an access's conditions bound what is read; the others are checked on each
   /// row.

@@ -9,6 +9,7 @@ import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Range;
@@ -117,6 +118,8 @@ public final class Aggregates {
       case "numeric" -> new NumericSum(false);
       case "float4" -> new FloatSum(true);
       case "float8" -> new FloatSum(false);
+      case "vector" ->
+          new Fold((left, right) -> ((DenseVector) left).combine((DenseVector) right, Double::sum));
       case "interval" ->
           new Fold((left, right) -> Intervals.add((Interval) left, (Interval) right));
       default -> null;
@@ -129,6 +132,7 @@ public final class Aggregates {
       case "numeric" -> new NumericSum(true);
       case "float4", "float8" -> new FloatMoments(Moment.AVERAGE);
       case "interval" -> new IntervalAverage();
+      case "vector" -> new VectorAverage();
       default -> null;
     };
   }
@@ -193,6 +197,7 @@ public final class Aggregates {
     return MERGING.contains(name)
         || (MERGING_IF_EXACT.contains(name)
             && arguments.getFirst().carrier() != Carrier.DOUBLE
+            && !arguments.getFirst().equals(Types.VECTOR)
             && !arguments.getFirst().equals(Types.INTERVAL));
   }
 

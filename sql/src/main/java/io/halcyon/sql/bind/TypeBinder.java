@@ -11,6 +11,7 @@ import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.type.NumericModifier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.DenseVector;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,8 @@ public final class TypeBinder {
       case Types.VARCHAR_OID -> length("varchar", given, CHARACTERS_MAX, name.at()) + 4;
       case Types.BIT_OID -> length("bit", given, BITS_MAX, name.at());
       case Types.VARBIT_OID -> length("varbit", given, BITS_MAX, name.at());
+      case Types.VECTOR_OID ->
+          size("dimensions for type vector", given, DenseVector.DIMENSIONS_MAX, name.at());
       case Types.NUMERIC_OID -> numeric(given, name.at());
       case Types.TIME_OID -> seconds("TIME", "", given, name.at());
       case Types.TIMETZ_OID -> seconds("TIME", " WITH TIME ZONE", given, name.at());
@@ -116,15 +119,19 @@ public final class TypeBinder {
   }
 
   private static int length(String name, List<Integer> given, int max, Position at) {
+    return size("length for type " + name, given, max, at);
+  }
+
+  private static int size(String what, List<Integer> given, int max, Position at) {
     if (given.size() != 1) {
       throw invalid("invalid type modifier", at);
     }
     int length = given.getFirst();
     if (length < 1) {
-      throw invalid("length for type " + name + " must be at least 1", at);
+      throw invalid(what + " must be at least 1", at);
     }
     if (length > max) {
-      throw invalid("length for type " + name + " cannot exceed " + max, at);
+      throw invalid(what + " cannot exceed " + max, at);
     }
     return length;
   }

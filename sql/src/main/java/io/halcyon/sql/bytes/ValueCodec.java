@@ -13,6 +13,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cut;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Multirange;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// | tsvector, tsquery | as {@link SearchBytes} says |
 /// | inet, cidr | as {@link io.halcyon.sql.value.Network} says |
 /// | uuid | 16 |
+/// | vector | as {@link DenseVector#toBytes} says |
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
 /// | interval | months, days, microseconds |
 /// | timetz | microseconds, zone |
@@ -65,6 +67,7 @@ public final class ValueCodec {
           "inet",
           "cidr",
           "uuid",
+          "vector",
           "numeric",
           "interval",
           "timetz",
@@ -95,6 +98,7 @@ public final class ValueCodec {
         out.fixed64(uuid.getLeastSignificantBits());
       }
       case Numeric numeric -> numeric(numeric, out);
+      case DenseVector vector -> out.bytes(vector.toBytes());
       case Interval(int months, int days, long micros) -> {
         out.signed(months);
         out.signed(days);
@@ -213,6 +217,7 @@ public final class ValueCodec {
       case "bytea", "inet", "cidr" -> new Bytes(in.rest());
       case "uuid" -> new UUID(in.fixed64(), in.fixed64());
       case "numeric" -> numeric(in);
+      case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
       case "jsonb" -> JsonText.read(in.utf8());

@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.storage.Storage;
@@ -19,6 +20,7 @@ public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
   static final int NEWEST = 14;
 
+  private static final int VECTORS = 14;
   private static final int LOCAL_INDEXES = 13;
 
   /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
@@ -131,6 +133,7 @@ public final class CatalogLevel {
       case TableDescriptor table
           when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
           BUILT_IN_TRIGGERS;
+      case Descriptor _ when hasVectors(object) -> VECTORS;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
@@ -216,6 +219,24 @@ public final class CatalogLevel {
               || Lists.any(function.parameters(), each -> DomainDescriptor.isArray(each.type()));
       default -> false;
     };
+  }
+
+  private static boolean hasVectors(Descriptor object) {
+    return switch (object) {
+      case SchemaDescriptor schema -> schema.extensions().contains(Extension.VECTOR.sqlName());
+      case TableDescriptor table -> types(table).anyMatch(CatalogLevel::isVector);
+      case DomainDescriptor domain -> isVector(domain.type());
+      case ViewDescriptor view -> Lists.any(view.types(), CatalogLevel::isVector);
+      case CompositeDescriptor type -> Lists.any(type.attributes(), each -> isVector(each.type()));
+      case FunctionDescriptor function ->
+          isVector(function.result())
+              || Lists.any(function.parameters(), each -> isVector(each.type()));
+      default -> false;
+    };
+  }
+
+  private static boolean isVector(int type) {
+    return type == Types.VECTOR_OID || type == Types.VECTOR.arrayOid();
   }
 
   private static boolean ordersJson(TableDescriptor table, IndexDescriptor index) {

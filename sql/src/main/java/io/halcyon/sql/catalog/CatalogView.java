@@ -229,7 +229,8 @@ public final class CatalogView implements Catalog {
   @Override
   public @Nullable SqlType type(List<String> name) {
     SqlType builtIn = Catalog.BUILT_IN.type(name);
-    if (builtIn != null) {
+    // Users had types of this name before it was built in.
+    if (builtIn != null && !(builtIn.equals(Types.VECTOR) && ownType(name) != null)) {
       return builtIn;
     }
     OwnType own = ownType(name);

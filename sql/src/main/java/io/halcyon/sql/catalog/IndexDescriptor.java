@@ -111,6 +111,7 @@ public record IndexDescriptor(
   /// @param type OID of an expression's type; 0 for a column
   /// @param terms what an inverted index takes of its values; null in an ordered index
   /// @param exclusion null unless the index is that of an exclusion constraint
+  /// @param vector null unless it is the one part of a vector index, which is inverted
   public record Part(
       int column,
       @Nullable String expression,
@@ -118,25 +119,31 @@ public record IndexDescriptor(
       boolean descending,
       boolean nullsFirst,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VectorIndexOptions vector) {
     /// A part of an ordered index.
     public Part(
         int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
-      this(column, expression, type, descending, nullsFirst, null, null);
+      this(column, expression, type, descending, nullsFirst, null, null, null);
     }
 
     private Part withExpression(String text, int newType) {
-      return new Part(0, text, newType, descending, nullsFirst, terms, exclusion);
+      return new Part(0, text, newType, descending, nullsFirst, terms, exclusion, vector);
     }
 
     /// Returns it as a part of an inverted index.
     public Part inverted(OperatorClass by) {
-      return new Part(column, expression, type, descending, nullsFirst, by, null);
+      return new Part(column, expression, type, descending, nullsFirst, by, null, null);
+    }
+
+    /// Returns it as the part of a vector index.
+    public Part clustered(OperatorClass by, VectorIndexOptions options) {
+      return new Part(column, expression, type, descending, nullsFirst, by, null, options);
     }
 
     /// Returns it as a part of an exclusion constraint.
     public Part excluding(Exclusion by) {
-      return new Part(column, expression, type, descending, nullsFirst, null, by);
+      return new Part(column, expression, type, descending, nullsFirst, null, by, null);
     }
 
     /// Returns the operator of a part of an exclusion constraint.
@@ -175,6 +182,34 @@ public record IndexDescriptor(
   /// row. Their keys are `term | primary key`, in which `partFrom` and `partCount` count.
   public boolean inverted() {
     return parts.getFirst().terms() != null;
+  }
+
+  /// Returns the options of a vector index, whose one term for a row is a list; null for others.
+  public @Nullable VectorIndexOptions vector() {
+    return parts.getFirst().vector();
+  }
+
+  /// Returns the same index under another number, where it has no entries yet.
+  public IndexDescriptor renumbered(int newNumber) {
+    return new IndexDescriptor(
+        id,
+        newNumber,
+        name,
+        unique,
+        constraint,
+        nullsNotDistinct,
+        parts,
+        include,
+        predicate,
+        partFrom,
+        partCount,
+        state,
+        comment,
+        0,
+        deferrable,
+        initiallyDeferred,
+        declared,
+        local);
   }
 
   /// Returns how many columns of the shard key follow its parts in a key, even those that are among

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.VectorDistance;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,26 @@ public enum OperatorClass {
   /// Lexemes, and how they begin: `@@`.
   TSVECTOR_OPS,
   /// The value itself, as with PostgreSQL's `btree_gin`: `=`.
-  SCALAR;
+  SCALAR,
+  /// The nearest centroid of a vector, for `ORDER BY … <->`.
+  VECTOR_L2_OPS,
+  /// The same for `<#>`.
+  VECTOR_IP_OPS,
+  /// The same for `<=>`.
+  VECTOR_COSINE_OPS,
+  /// The same for `<+>`.
+  VECTOR_L1_OPS;
+
+  /// Returns the distance that it orders by; null unless it is for vectors.
+  public @Nullable VectorDistance distance() {
+    return switch (this) {
+      case VECTOR_L2_OPS -> VectorDistance.L2;
+      case VECTOR_IP_OPS -> VectorDistance.NEGATIVE_INNER_PRODUCT;
+      case VECTOR_COSINE_OPS -> VectorDistance.COSINE;
+      case VECTOR_L1_OPS -> VectorDistance.L1;
+      default -> null;
+    };
+  }
 
   /// Returns the one for a type where none is named.
   public static OperatorClass usual(SqlType type) {
@@ -46,12 +66,14 @@ public enum OperatorClass {
       case JSONB_OPS, JSONB_PATH_OPS -> type.equals(Types.JSONB);
       case GIN_TRGM_OPS -> type.equals(Types.TEXT) || type.equals(Types.VARCHAR);
       case ARRAY_OPS, TSVECTOR_OPS, SCALAR -> usual(type) == this;
+      case VECTOR_L2_OPS, VECTOR_IP_OPS, VECTOR_COSINE_OPS, VECTOR_L1_OPS ->
+          type.equals(Types.VECTOR);
     };
   }
 
   /// Returns whether it is meant where none is named.
   public boolean isUsual() {
-    return this != JSONB_PATH_OPS && this != GIN_TRGM_OPS;
+    return this != JSONB_PATH_OPS && this != GIN_TRGM_OPS && distance() == null;
   }
 
   public String sqlName() {

@@ -221,5 +221,6 @@ final class AnalyzeRunner {
           gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
         });
     statistics.read();
+    new VectorRetraining(engine).check(found);
   }
 }

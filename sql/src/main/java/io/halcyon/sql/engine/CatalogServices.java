@@ -30,6 +30,7 @@ import io.halcyon.sql.system.Updatable;
 import io.halcyon.sql.system.ViewText;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,11 @@ abstract class CatalogServices implements DescribingServices {
         || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
       return DescribingServices.super.typeName(oid, modifier);
     }
-    return SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
+    String name = SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
+    // An extension's type has its schema before the name, and may have a modifier.
+    return oid < CatalogSnapshot.FIRST_USER_ID
+        ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
+        : name;
   }
 
   @Override
@@ -131,7 +136,8 @@ abstract class CatalogServices implements DescribingServices {
     }
     SqlType type = view().snapshot().findType((int) oid);
     if (type != null && oid < CatalogSnapshot.FIRST_USER_ID && Extension.has(type)) {
-      return InstalledExtensions.of(view().snapshot()).isOn(Extension.CITEXT, view().searchPath());
+      return InstalledExtensions.of(view().snapshot())
+          .isOn(Extension.of(type), view().searchPath());
     }
     if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
       return DescribingServices.super.typeVisible(oid);

@@ -80,7 +80,7 @@ public final class Jobs implements AutoCloseable {
     for (int id : storage().look(JobStore::runs).keySet()) {
       JobLease lease = JobLease.takeOver(storage(), length(), id);
       if (lease != null) {
-        Thread.ofVirtual().name("halcyon-sql-job-" + id).start(() -> carryOn(lease, () -> false));
+        carryOnInBackground(lease);
       }
     }
   }
@@ -110,6 +110,19 @@ public final class Jobs implements AutoCloseable {
         }
       }
     }
+  }
+
+  /// Stores a job that no session waits for, and runs it on a thread of its own.
+  ///
+  /// @param work names its tables
+  void startInBackground(String statement, RowWork work, Job.Asker asker) {
+    carryOnInBackground(JobLease.ofNew(storage(), length(), statement, work, asker));
+  }
+
+  private void carryOnInBackground(JobLease lease) {
+    Thread.ofVirtual()
+        .name("halcyon-sql-job-" + lease.job().id())
+        .start(() -> carryOn(lease, () -> false));
   }
 
   private static SqlError goesOn(int id, String state, String why) {

@@ -12,6 +12,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.Draft;
 import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.table.RowWorker;
+import io.halcyon.sql.table.VectorTraining;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -73,8 +74,21 @@ final class OnlinePass implements AutoCloseable {
     this.work = work;
     this.working = working;
     this.pace = PassPace.of(session.services());
+    // Before the drafts are taken, because they expire unless the pass makes progress.
+    VectorTraining training =
+        from == null
+            ? VectorTraining.of(
+                work,
+                () -> engine.worker(work, work.after(), session),
+                storage,
+                engine.config().statementBytesMax(),
+                working)
+            : null;
     this.drafts = from == null ? StorageNumbers.drafts(storage, work.draftCount()) : from.drafts();
     this.worker = engine.worker(work, work.storedUnder(drafts), session);
+    if (training != null) {
+      training.store(worker, storage, notAfter);
+    }
     this.draft =
         new Draft(storage, worker, drafts, engine.config().statementBytesMax(), notAfter, working);
     if (from == null) {

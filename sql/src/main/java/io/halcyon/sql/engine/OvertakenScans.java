@@ -67,6 +67,11 @@ final class OvertakenScans {
       }
 
       @Override
+      public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+        return tables.nearestPath(access, ranking);
+      }
+
+      @Override
       public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
         return tables.bounding(access, path);
       }

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Sources that need no more than a function. Stateless.
-final class Sources {
+public final class Sources {
   /// Of rows that are held for a moment, and expected to be few.
   private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
@@ -265,7 +265,8 @@ final class Sources {
   /// Puts columns into their places among others, which are NULL.
   ///
   /// @param places ascending
-  static BatchSource widened(BatchSource rows, List<Integer> places, List<OutputColumn> columns) {
+  public static BatchSource widened(
+      BatchSource rows, List<Integer> places, List<OutputColumn> columns) {
     return mapped(
         rows,
         batch -> {

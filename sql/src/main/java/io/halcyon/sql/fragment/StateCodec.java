@@ -10,6 +10,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.TimeWithZone;
@@ -100,6 +101,7 @@ public final class StateCodec {
       case Numeric _ -> Types.byOid(Types.NUMERIC_OID);
       case Bytes _ -> Types.BYTEA;
       case UUID _ -> Types.UUID;
+      case DenseVector _ -> Types.VECTOR;
       case Interval _ -> Types.byOid(Types.INTERVAL_OID);
       case TimeWithZone _ -> Types.byOid(Types.TIMETZ_OID);
       case TsVector _ -> Types.TSVECTOR;

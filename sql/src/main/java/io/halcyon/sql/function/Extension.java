@@ -26,7 +26,8 @@ public enum Extension {
   PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
   BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN"),
   CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
-  BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST");
+  BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST"),
+  VECTOR("vector", "0.8.1", "vector data type and ivfflat and hnsw access methods");
 
   /// The OIDs of their types, functions and operators lie between those of PostgreSQL's own objects
   /// and those of users'.
@@ -39,8 +40,9 @@ public enum Extension {
   private static final Set<String> FUNCTIONS =
       Stream.concat(
               CatalogResource.rows("extension-functions").stream()
-                  // Those of citext have the names of PostgreSQL's own.
+                  // Those of citext and vector have the names of PostgreSQL's own, or of users'.
                   .filter(row -> !row[8].contains(Integer.toString(Types.CITEXT.oid())))
+                  .filter(row -> !row[8].contains(Integer.toString(Types.VECTOR_OID)))
                   .map(row -> row[1]),
               Stream.of("gen_random_uuid"))
           .collect(Collectors.toUnmodifiableSet());
@@ -49,8 +51,8 @@ public enum Extension {
   private static final NavigableMap<Integer, Extension> BY_FIRST_FUNCTION =
       new TreeMap<>(
           Map.of(
-              16_000, AMCHECK, 16_001, UUID_OSSP, 16_011, PGCRYPTO, 16_019, PG_TRGM, 16_200,
-              CITEXT));
+              15_700, VECTOR, 16_000, AMCHECK, 16_001, UUID_OSSP, 16_011, PGCRYPTO, 16_019, PG_TRGM,
+              16_200, CITEXT));
 
   private final String sqlName;
   private final String version;
@@ -95,7 +97,18 @@ public enum Extension {
 
   /// Returns whether a built-in type is of one of them.
   public static boolean has(SqlType type) {
-    return type.equals(Types.CITEXT) || type.oid() == Types.CITEXT.arrayOid();
+    return type.oid() >= OIDS_FROM
+        && Types.find(type.oid()) != null
+        && named(elementName(type)).isPresent();
+  }
+
+  /// Returns the one that {@linkplain #has(SqlType) has} a type. Each is named after its type.
+  public static Extension of(SqlType type) {
+    return named(elementName(type)).orElseThrow();
+  }
+
+  private static String elementName(SqlType type) {
+    return (type.isArray() ? Types.elementOf(type) : type).name();
   }
 
   @SuppressWarnings("EnumOrdinal") // nothing that is stored names it

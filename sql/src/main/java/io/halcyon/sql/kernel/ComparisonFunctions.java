@@ -49,6 +49,7 @@ final class ComparisonFunctions {
           Map.entry("bytea", Types.BYTEA),
           Map.entry("network_", Types.INET),
           Map.entry("uuid_", Types.UUID),
+          Map.entry("vector_", Types.VECTOR),
           Map.entry("numeric_", Types.NUMERIC),
           Map.entry("interval_", Types.INTERVAL),
           Map.entry("timetz_", Types.TIMETZ),

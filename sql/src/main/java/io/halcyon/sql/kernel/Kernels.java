@@ -52,6 +52,7 @@ public final class Kernels {
     UuidFunctions.define(TABLE);
     NetworkFunctions.define(TABLE);
     BitFunctions.define(TABLE);
+    VectorFunctions.define(TABLE);
     FormatFunctions.define(TABLE);
     RegexFunctions.define(TABLE);
     TrigramFunctions.define(TABLE);

@@ -5,6 +5,7 @@ import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ObjectVector;
@@ -45,6 +46,7 @@ public final class Footprint {
       case null -> 0;
       case String text -> OBJECT_BYTES + text.length();
       case Bytes(byte[] array) -> OBJECT_BYTES + array.length;
+      case DenseVector vector -> OBJECT_BYTES + (long) Float.BYTES * vector.dimensions();
       case BitString(String digits) -> OBJECT_BYTES + digits.length();
       case Numeric number -> OBJECT_BYTES + digits(number);
       case SqlArray array -> OBJECT_BYTES + of(array.elements());

@@ -178,7 +178,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
                     part.descending(),
                     part.nullsFirst(),
                     part.terms(),
-                    part.exclusion()))
+                    part.exclusion(),
+                    part.vector()))
             .toList(),
         old.include(),
         old.predicate(),

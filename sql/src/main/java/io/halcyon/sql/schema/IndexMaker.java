@@ -13,7 +13,9 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.KeyTypes;
@@ -58,7 +60,8 @@ final class IndexMaker {
     return "CREATE INDEX";
   }
 
-  /// `REINDEX`: the rows are an index too, so the whole table is written anew.
+  /// `REINDEX`: the rows are an index too, so the whole table is written anew. Only a vector index
+  /// is rebuilt by itself.
   String rebuild(MaintenanceStatement.Reindex reindex) {
     if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
       throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
@@ -77,8 +80,20 @@ final class IndexMaker {
                   reindex.name().last(),
                   reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
     }
-    schema.rowsOf(table).rewrite();
+    RowPlan plan = schema.rowsOf(table);
+    table.indexes().stream()
+        .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
+        .findAny()
+        .ifPresentOrElse(index -> renumber(table, index), plan::rewrite);
     return "REINDEX";
+  }
+
+  private void renumber(TableDescriptor table, IndexDescriptor index) {
+    List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
+    indexes.remove(index);
+    indexes.add(index.renumbered(table.nextIndex()));
+    schema.put(table.withIndexes(indexes, table.nextIndex() + 1));
+    StorageNumbers.drop(schema.transaction().storage(), table, index);
   }
 
   /// Returns what an element adds to the name of an index.
@@ -97,6 +112,11 @@ final class IndexMaker {
     for (IndexElement element : create.elements()) {
       parts.add(method.classed(part(element, table, expressions), element, table));
       names.add(nameOf(element));
+    }
+    VectorIndexOptions.Method ofVectors = method.ofVectors();
+    if (ofVectors != null) {
+      parts.replaceAll(
+          part -> new VectorIndexDefinition(create, ofVectors).part(part, table, expressions));
     }
     List<Integer> include = new ArrayList<>();
     for (String name : create.parameters().include()) {
@@ -188,6 +208,9 @@ final class IndexMaker {
         throw new SqlError(
             SqlState.DATATYPE_MISMATCH,
             "operator class \"%s\" does not accept data type %s".formatted(terms.sqlName(), type));
+      }
+      if (part.vector() != null && part.column() != 0) {
+        VectorIndexDefinition.requireDimensions(table.columnById(part.column()).modifier());
       }
       if (part.exclusion() != null && part.operator().isOfRanges() && !type.isRanges()) {
         throw new SqlError(

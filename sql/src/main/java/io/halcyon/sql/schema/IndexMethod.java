@@ -12,6 +12,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
@@ -19,11 +20,23 @@ import io.halcyon.sql.type.Types;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// How an index is kept, whichever of PostgreSQL's access methods was asked for.
 enum IndexMethod {
   BTREE,
-  GIN;
+  GIN,
+  HNSW,
+  IVFFLAT;
+
+  /// Returns it as the method of a vector index; null if it is none.
+  VectorIndexOptions.@Nullable Method ofVectors() {
+    return switch (this) {
+      case HNSW -> VectorIndexOptions.Method.HNSW;
+      case IVFFLAT -> VectorIndexOptions.Method.IVFFLAT;
+      case BTREE, GIN -> null;
+    };
+  }
 
   /// Returns the one that finds all that a statement's would.
   ///
@@ -34,6 +47,8 @@ enum IndexMethod {
         switch (asked) {
           case "btree", "hash", "brin" -> BTREE;
           case "gin" -> GIN;
+          case "hnsw" -> HNSW;
+          case "ivfflat" -> IVFFLAT;
           default -> {
             if (asked.matches("(sp)?gist")
                 && Lists.any(create.elements(), each -> typeOf(each, create, schema).isRanges())) {
@@ -45,7 +60,7 @@ enum IndexMethod {
                         isOfTrigrams(each)
                             || typeOf(each, create, schema).equals(Types.TSVECTOR))) {
               throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
-                  .withHint("Supported access methods are btree and gin.");
+                  .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
             }
             yield GIN;
           }
@@ -57,6 +72,7 @@ enum IndexMethod {
     method.requireIdle(create.parameters(), create.at());
     method.refuseIf(create.unique(), "unique indexes");
     method.refuseIf(!create.parameters().include().isEmpty(), "included columns");
+    method.refuseIf(method != GIN && create.elements().size() > 1, "multicolumn indexes");
     return method;
   }
 
@@ -66,7 +82,9 @@ enum IndexMethod {
       throw SqlError.unsupported("TABLESPACE", at);
     }
     for (var option : parameters.options()) {
-      if (!idleParameters().contains(option.name()) && !LocalOption.is(option)) {
+      if (ofVectors() == null
+          && !idleParameters().contains(option.name())
+          && !LocalOption.is(option)) {
         throw SqlError.unsupported("index parameter \"" + option.name() + "\"", at);
       }
     }
@@ -93,13 +111,15 @@ enum IndexMethod {
   }
 
   private void refuseIf(boolean asked, String what) {
-    if (asked && this == GIN) {
+    if (asked && this != BTREE) {
       throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED, "access method \"gin\" does not support " + what);
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "access method \"%s\" does not support %s"
+              .formatted(name().toLowerCase(Locale.ROOT), what));
     }
   }
 
-  /// Returns a part with its operator class.
+  /// Returns a part with its operator class; {@link VectorIndexDefinition} gives that of vectors.
   IndexDescriptor.Part classed(
       IndexDescriptor.Part part, IndexElement element, TableDescriptor table) {
     SqlType type = part.typeIn(table);
@@ -120,6 +140,9 @@ enum IndexMethod {
     }
     refuseIf(element.direction() != SortItem.Direction.DEFAULT, "ASC/DESC options");
     refuseIf(element.nulls() != SortItem.NullsOrder.DEFAULT, "NULLS FIRST/LAST options");
+    if (ofVectors() != null) {
+      return part;
+    }
     if (name == null) {
       return part.inverted(OperatorClass.usual(type));
     }

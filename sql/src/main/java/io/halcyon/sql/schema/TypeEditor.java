@@ -27,6 +27,7 @@ import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.system.SystemTables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +180,7 @@ final class TypeEditor {
   private boolean means(String query, OwnType type) {
     CatalogView view = SystemTables.ofTexts(schema.snapshot());
     return Texts.typeNames((Query) Parser.parse(query).getFirst()).stream()
-        .filter(name -> Catalog.BUILT_IN.type(name) == null)
+        .filter(name -> !Objects.equals(view.type(name), Catalog.BUILT_IN.type(name)))
         .map(view::ownType)
         .anyMatch(meant -> meant != null && meant.id() == type.id());
   }

@@ -171,6 +171,7 @@ public final class SettingValues {
     for (int i = 0; i < defaults.length; i += 2) {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
+    DEFAULTS.putAll(VectorSettings.defaults());
     DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
   }
 
@@ -216,6 +217,7 @@ public final class SettingValues {
   /// @param before what it is now
   /// @throws SqlError 22023 if it is none of that setting, 0A000 if it cannot be honoured
   static String checked(String name, String text, String before) {
+    VectorSettings.requireValid(name, text);
     return switch (name) {
       case "client_encoding" ->
           Encoding.named(text, "invalid value for parameter \"client_encoding\": \"%s\"").name();
@@ -234,7 +236,7 @@ public final class SettingValues {
       }
 
       case "standard_conforming_strings" -> onlyOn(name, text);
-      case "row_security",
+      case "row_security", "enable_indexscan",
           "default_transaction_read_only",
           "default_transaction_deferrable",
           "check_function_bodies",
@@ -248,6 +250,8 @@ public final class SettingValues {
       case "extra_float_digits" -> digits(text);
       case Configuration.SETTING -> "pg_catalog." + Configuration.named(text).sqlName();
       case Trigrams.THRESHOLD -> share(name, text);
+      case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
+      case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
       case "lc_messages" -> text.isEmpty() ? "C" : text;

@@ -133,7 +133,7 @@ final class DependencyGraph {
           needs(own, SCHEMA.at(PgServer.schemaId(schema, catalog)));
           for (SqlType type :
               Lists.filter(
-                  Types.all(), each -> extension == Extension.CITEXT && Extension.has(each))) {
+                  Types.all(), each -> Extension.has(each) && Extension.of(each) == extension)) {
             add(TYPE.at(type.oid()), own, MEMBER);
           }
         });

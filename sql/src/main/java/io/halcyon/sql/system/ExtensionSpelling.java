@@ -16,12 +16,14 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +82,11 @@ final class ExtensionSpelling implements Spelling {
   @Override
   public QualifiedName type(QualifiedName name) {
     SqlType type = Types.find(name.last());
-    return type != null && Extension.has(type) ? in(Extension.CITEXT, name) : name;
+    return type != null
+            && Extension.has(type)
+            && !InstalledExtensions.isOwnType(name.parts(), catalog)
+        ? in(Extension.of(type), name)
+        : name;
   }
 
   @Override
@@ -140,6 +146,8 @@ final class ExtensionSpelling implements Spelling {
       return switch (expression) {
         case Expression.Binary(_, var written, var left, var right) ->
             compared(left, written.symbol(), right);
+        case Expression.Unary(_, var written, var operand) ->
+            new Expression.Unary(at, operator(written.symbol()), operand);
         case Expression.QuantifiedArray(_, var left, var written, boolean all, var array) ->
             new Expression.QuantifiedArray(at, left, operator(written.symbol()), all, array);
         case Expression.QuantifiedQuery(_, var left, var written, boolean all, var query) ->
@@ -151,7 +159,7 @@ final class ExtensionSpelling implements Spelling {
         case Expression.Like like -> like(like);
         case Expression.Between between -> between(between);
         case Expression.DistinctFrom(_, var left, var right, boolean negated) ->
-            new Expression.DistinctFrom(at, lower(left), lower(right), negated);
+            new Expression.DistinctFrom(at, asText(left), asText(right), negated);
         case Expression.Case(var start, Expression operand, var whens, var otherwise)
             when operand != null ->
             new Expression.Case(
@@ -231,10 +239,18 @@ final class ExtensionSpelling implements Spelling {
               compared(between.operand(), outside ? ">" : "<=", high)));
     }
 
-    private Expression lower(Expression value) {
-      return value instanceof Expression.Row(var start, var fields, boolean explicit)
-          ? new Expression.Row(start, Lists.map(fields, this::lower), explicit)
-          : call("lower", List.of(value));
+    /// Returns a text that is the same for equal values.
+    private Expression asText(Expression value) {
+      if (value instanceof Expression.Row(var start, var fields, boolean explicit)) {
+        return new Expression.Row(start, Lists.map(fields, this::asText), explicit);
+      }
+      Extension extension = Objects.requireNonNull(meant.extensionAt(at));
+      return extension == Extension.CITEXT
+          ? call("lower", List.of(value))
+          : new Expression.Cast(
+              at,
+              new Expression.Cast(at, value, Scripts.typeName(extension.sqlName())),
+              Scripts.typeName("text"));
     }
 
     private Expression call(String function, List<Expression> arguments) {

@@ -98,6 +98,12 @@ public final class InstalledExtensions {
         : QuotedName.joined(List.of(schemaOf(extension), object));
   }
 
+  /// Returns whether a qualified name is that of a user's type.
+  static boolean isOwnType(List<String> name, CatalogSnapshot catalog) {
+    SchemaDescriptor schema = name.size() == 2 ? catalog.schema(name.getFirst()) : null;
+    return schema != null && catalog.ownType(schema.id(), name.getLast()) != null;
+  }
+
   /// One look through a catalog.
   private static final class Search {
     private final CatalogSnapshot catalog;
@@ -159,7 +165,7 @@ public final class InstalledExtensions {
     private void inType(int oid) {
       SqlType type = Types.find(oid);
       if (type != null && Extension.has(type)) {
-        used.add(Extension.CITEXT);
+        used.add(Extension.of(type));
       }
     }
 
@@ -178,10 +184,14 @@ public final class InstalledExtensions {
     private void inText(String text) {
       for (Matcher found = NAME.matcher(text); found.find(); ) {
         String name = Objects.requireNonNullElse(found.group(2), "").toLowerCase(Locale.ROOT);
+        SqlType type = Types.find(name);
         Extension extension =
-            name.equals(Types.CITEXT.name())
-                ? Extension.CITEXT
+            type != null && Extension.has(type)
+                ? Extension.of(type)
                 : found.group(3) == null ? null : Extension.ofFunctions(name);
+        if (name.equals(Types.VECTOR.name()) && !isCastToVector(text, found)) {
+          continue;
+        }
         if (extension != null && catalog.routines().named(name).isEmpty()) {
           used.add(extension);
           String schema = found.group(1);
@@ -190,6 +200,16 @@ public final class InstalledExtensions {
           }
         }
       }
+    }
+
+    /// Many columns, and some types of users, are called `vector`.
+    private boolean isCastToVector(String text, Matcher name) {
+      boolean cast =
+          text.startsWith("::", name.start() - "::".length())
+              || (text.startsWith(" AS ", name.start() - " AS ".length())
+                  && (name.group(3) != null || text.startsWith(")", name.end())));
+      String schema = Objects.requireNonNullElse(name.group(1), SchemaDescriptor.PUBLIC_NAME);
+      return cast && !isOwnType(List.of(schema, Types.VECTOR.name()), catalog);
     }
 
     /// Only the types of its operands tell `%` of texts from that of numbers.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
@@ -66,6 +67,12 @@ final class PgOperatorClasses {
           addOfExtension(
               all, method, (method == GIST ? "gist_" : "") + ordered.name(), ordered.type(), true);
         }
+      }
+    }
+    addOfExtension(all, BTREE, "vector_ops", Types.VECTOR_OID, true);
+    for (VectorIndexOptions.Method method : VectorIndexOptions.Method.values()) {
+      for (OperatorClass each : Lists.filter(List.of(OperatorClass.values()), method::supports)) {
+        addOfExtension(all, PgRelations.methodNamed(method.sqlName()), each.sqlName(), Types.VECTOR_OID, method.isDefault(each));
       }
     }
     return List.copyOf(all);

@@ -33,7 +33,8 @@ import java.util.TreeMap;
 final class PgRelations {
   private static final long HEAP = 2;
   private static final Map<String, Long> METHODS =
-      new TreeMap<>(Map.of("btree", 403L, "gist", 783L, "gin", 2742L));
+      new TreeMap<>(
+          Map.of("btree", 403L, "gist", 783L, "gin", 2742L, "hnsw", 15_602L, "ivfflat", 15_603L));
   private static final int ATTRDEFS_FROM = 1 << 29;
 
   private PgRelations() {}
@@ -55,7 +56,11 @@ final class PgRelations {
 
   /// Returns the OID of an index's access method.
   static long methodOf(IndexDescriptor index) {
-    return Objects.requireNonNull(METHODS.get(SystemTexts.method(index)));
+return methodNamed(SystemTexts.method(index));
+}
+
+static long methodNamed(String name) {
+return Objects.requireNonNull(METHODS.get(name));
   }
 
   private static void classes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -130,7 +135,7 @@ final class PgRelations {
       var _ =
           rows.set("relam", methodOf(index))
               .set("relreplident", "n")
-              .set("reloptions", index.local() ? DatabaseRows.config(Map.of("local", true)) : null)
+              .set("reloptions", DatabaseRows.config(SystemTexts.parameters(index)))
               .set("relowner", catalog.owner(table.id()).id());
     }
   }

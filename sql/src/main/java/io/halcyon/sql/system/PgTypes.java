@@ -41,10 +41,15 @@ final class PgTypes {
   }
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    long ofCitext =
-        PgServer.schemaId(InstalledExtensions.of(catalog).schemaOf(Extension.CITEXT), catalog);
+    InstalledExtensions installed = InstalledExtensions.of(catalog);
     for (SqlType type : Types.all()) {
-      type(rows, type, Extension.has(type) ? ofCitext : PgServer.PG_CATALOG, PgServer.OWNER);
+      type(
+          rows,
+          type,
+          Extension.has(type)
+              ? PgServer.schemaId(installed.schemaOf(Extension.of(type)), catalog)
+              : PgServer.PG_CATALOG,
+          PgServer.OWNER);
     }
     for (SystemTable table : SystemTables.all()) {
       long schema = PgServer.schemaId(table.relation().schema(), catalog);

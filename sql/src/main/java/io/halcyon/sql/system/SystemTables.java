@@ -133,6 +133,11 @@ public final class SystemTables implements Tables {
   }
 
   @Override
+  public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+    return stored.nearestPath(access, ranking);
+  }
+
+  @Override
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
     return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
   }

@@ -23,6 +23,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -277,7 +279,7 @@ public final class SystemTexts {
       case Relation of when relation != 0 -> catalog.schemaName(of.schema());
       case null, default ->
           Extension.has(type)
-              ? InstalledExtensions.of(catalog).schemaOf(Extension.CITEXT)
+              ? InstalledExtensions.of(catalog).schemaOf(Extension.of(type))
               : "pg_catalog";
     };
   }
@@ -299,7 +301,8 @@ public final class SystemTexts {
           QuotedName.along(path, catalog.schemaName(of.schema()), of.name()) + brackets;
       case null, default ->
           Extension.has(type)
-              ? InstalledExtensions.of(catalog).name(Extension.CITEXT, Types.CITEXT.name(), path)
+              ? InstalledExtensions.of(catalog)
+                      .name(Extension.of(type), Extension.of(type).sqlName(), path)
                   + brackets
               : TypeNames.display(type, -1);
     };
@@ -347,6 +350,9 @@ public final class SystemTexts {
     }
     IndexDescriptor.Part part =
         number > index.parts().size() ? null : index.parts().get(number - 1);
+    if (index.vector() != null && property.equalsIgnoreCase("distance_orderable")) {
+      return true;
+    }
     Boolean has = property(part, property);
     return has == null ? null : has && !index.inverted();
   }
@@ -378,6 +384,10 @@ public final class SystemTexts {
 
   /// Returns the access method of PostgreSQL's that would have an index.
   static String method(IndexDescriptor index) {
+    VectorIndexOptions vector = index.vector();
+    if (vector != null) {
+      return vector.method().sqlName();
+    }
     boolean gist =
         index.excludes() && index.parts().getLast().operator() != Exclusion.Operator.EQUAL;
     return index.inverted() ? "gin" : gist ? "gist" : "btree";
@@ -414,8 +424,20 @@ public final class SystemTexts {
         + ")"
         + include(table, index)
         + (index.nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
-        + (index.local() ? " WITH (local='true')" : "")
+        + withClause(parameters(index))
         + where;
+  }
+
+  /// Returns the parameters that an index was created with.
+  static Map<String, ?> parameters(IndexDescriptor index) {
+    VectorIndexOptions vector = index.vector();
+    return vector != null ? vector.parameters() : index.local() ? Map.of("local", true) : Map.of();
+  }
+
+  private static String withClause(Map<String, ?> parameters) {
+    StringJoiner clause = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
+    parameters.forEach((name, value) -> clause.add(name + "='" + value + "'"));
+    return clause.toString();
   }
 
   private static String operatorClass(
@@ -423,6 +445,12 @@ public final class SystemTexts {
     OperatorClass terms = part.terms();
     if (terms == OperatorClass.GIN_TRGM_OPS) {
       return " " + InstalledExtensions.of(catalog).name(Extension.PG_TRGM, terms.sqlName(), path);
+    }
+    VectorIndexOptions vector = part.vector();
+    if (terms != null && vector != null) {
+      return vector.method().isDefault(terms)
+          ? ""
+          : " " + InstalledExtensions.of(catalog).name(Extension.VECTOR, terms.sqlName(), path);
     }
     return terms == null || terms.isUsual() ? "" : " " + terms.sqlName();
   }

@@ -27,6 +27,11 @@ record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken
   }
 
   @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return transaction.peek(keys);
+  }
+
+  @Override
   public boolean mayHaveValuesApart() {
     return transaction.hasValuesApart();
   }

@@ -9,6 +9,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyRange;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// does not give back exactly, as {@link RowCodec} has them.
 ///
 /// The one part of an inverted index is a {@linkplain Terms term}, and its entries hold nothing but
-/// the way to their rows.
+/// the way to their rows. Those of a vector index also hold the vector.
 ///
 /// Thread-safe.
 final class EntryLayout {
@@ -120,7 +121,8 @@ final class EntryLayout {
       held[part.ordinal()] = true;
       stored[part.ordinal()] = index.unique() || !part.exact();
     }
-    for (int column : index.include()) {
+    VectorIndexOptions vector = index.vector();
+    for (int column : vector == null ? index.include() : vector.columns()) {
       int ordinal = table.ordinal(column);
       if (!held[ordinal]) {
         held[ordinal] = true;
@@ -248,7 +250,7 @@ final class EntryLayout {
   /// The same, with a version if it is the row itself.
   byte[] value(@Nullable Object[] row, byte @Nullable [] before, int version) {
     byte[] value =
-        index.inverted()
+        index.inverted() && index.vector() == null
             ? NO_VALUE
             : codec.encode(row, stored, before, index.primary() ? version : RowVersions.NONE);
     if (value.length > StoredKey.VALUE_BYTES_MAX && !index.primary() && !table.temporary()) {

@@ -34,6 +34,9 @@ interface EntryWrites {
   /// absent.
   List<byte @Nullable []> get(List<byte[]> keys);
 
+  /// Returns the values of keys that never change, without locking or validating them.
+  List<byte @Nullable []> peek(List<byte[]> keys);
+
   /// Returns whether rows may have {@linkplain ValuesApart values apart} yet.
   boolean mayHaveValuesApart();
 

@@ -198,6 +198,11 @@ final class HeldWrites implements EntryWrites {
   }
 
   @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return transaction.peek(keys);
+  }
+
+  @Override
   public boolean mayHaveValuesApart() {
     return transaction.hasValuesApart();
   }

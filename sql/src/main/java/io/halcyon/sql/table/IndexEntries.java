@@ -4,6 +4,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
@@ -32,12 +33,7 @@ public record IndexEntries(
         working,
         entries -> entries.forEach(e -> due.add(e.key().array(), compared(e.value().array()))));
     EntryDigest stored = new EntryDigest();
-    EntrySource source =
-        new EntrySource(
-            snapshot,
-            List.of(layout.indexNumbered(index).entries().all()),
-            EntrySource.Manner.ALL,
-            null);
+    EntrySource source = new EntrySource(snapshot, List.of(range()), EntrySource.Manner.ALL, null);
     for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
       working.run();
       for (int i = 0; i < page.keys().size(); i++) {
@@ -48,6 +44,11 @@ public record IndexEntries(
       forEachDue(snapshot, working, entries -> requireStored(entries, snapshot));
       throw differs("It has %d entries for %d rows.".formatted(stored.count(), due.count()));
     }
+  }
+
+  private KeyRange range() {
+    EntryLayout entries = layout.indexNumbered(index).entries();
+    return entries.index().vector() == null ? entries.all() : layout.vectorIndex(index).allLists();
   }
 
   private void forEachDue(

@@ -9,6 +9,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.LetterCase;
@@ -51,7 +52,7 @@ final class KeyColumns {
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
-      case "bytea", "inet", "cidr", "jsonb" -> Scalar.BYTEA;
+      case "bytea", "inet", "cidr", "jsonb", "vector" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;
@@ -65,6 +66,7 @@ final class KeyColumns {
     return !type.isArray()
         && scalar(type).exact()
         && !type.isRanges()
+        && !type.equals(Types.VECTOR)
         && !type.equals(Types.JSONB)
         && !type.equals(Types.BPCHAR)
         && !type.equals(Types.CITEXT);
@@ -86,6 +88,7 @@ final class KeyColumns {
     }
     return switch (value) {
       case Numeric numeric -> numericKey(numeric);
+      case DenseVector vector -> vector.toKey();
       case Bytes(byte[] bytes) -> bytes;
       case Ranges ranges -> RangeKeys.of(type, ranges);
       case Json json -> JsonKeys.of(json);

@@ -78,6 +78,11 @@ final class LoadedWrites implements EntryWrites {
   }
 
   @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return storage.look(transaction -> transaction.peek(keys));
+  }
+
+  @Override
   public boolean mayHaveValuesApart() {
     return storage.hasValuesApart();
   }

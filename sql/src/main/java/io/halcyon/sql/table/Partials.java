@@ -7,6 +7,7 @@ import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.ExpressionCodec;
 import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Set;
 
@@ -24,10 +25,16 @@ final class Partials {
   static boolean isModest(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Call call when AMPLIFYING.contains(call.function().name()) -> false;
+      case BoundExpression.Call call when isDistance(call) -> true;
       case BoundExpression.Constant(_, _, _, var value) ->
           value instanceof SqlArray || Footprint.ofOne(value) <= CONSTANT_BYTES_MAX;
       default -> BoundTrees.allChildren(expression, Partials::isModest);
     };
+  }
+
+  /// A distance is one number, however large the vectors are.
+  private static boolean isDistance(BoundExpression.Call call) {
+    return call.type().equals(Types.FLOAT8) && call.function().arguments().contains(Types.VECTOR);
   }
 
   static boolean exist(BoundExpression.Aggregate aggregate) {

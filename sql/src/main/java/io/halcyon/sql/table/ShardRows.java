@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Has the shards evaluate what is left of long ranges: the conditions that they can, the choice of
 /// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
-final class ShardRows {
+final class ShardRows implements BatchSource {
   /// Half of what an operation may have.
   private static final int FRAGMENT_BYTES_MAX = 2 << 20;
 
@@ -120,7 +121,8 @@ final class ShardRows {
     if (ranking == null) {
       return null;
     }
-    Ranking folded = ranking.with(key -> Folding.fold(key, context));
+    Ranking folded =
+        ranking.with(key -> KnownSubqueries.answered(Folding.fold(key, context), context));
     return folded.expressions().stream()
             .allMatch(key ->
                 Partials.isModest(key)
@@ -159,9 +161,21 @@ final class ShardRows {
     scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
   }
 
+  /// Begins with ascending ranges. All keys from the first to the last count as read, and the
+  /// transaction has written none of them. Rows from between the ranges may come too.
+  void begin(List<KeyRange> ranges) {
+    scan =
+        transaction.scanAtShards(
+            ranges.getFirst().start(),
+            ranges.getLast().toBefore(),
+            null,
+            new MultiRangeFragment(ranges, bytes).toBytes());
+  }
+
   /// Returns rows as wide as the relation, of which the conditions that are {@link #left} have not
   /// been checked; null when the range is at its end, or none is under way.
-  @Nullable Batch next() {
+  @Override
+  public @Nullable Batch next() {
     ShardScan running = scan;
     while (running != null && ready.isEmpty()) {
       byte[] output = running.next();
@@ -207,7 +221,8 @@ final class ShardRows {
     return left;
   }
 
-  void close() {
+  @Override
+  public void close() {
     if (scan != null) {
       scan.close();
     }

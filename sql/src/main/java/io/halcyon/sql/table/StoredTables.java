@@ -56,7 +56,7 @@ public final class StoredTables implements Tables {
   private static final int SHARD_ROWS_MIN = 5_000;
 
   /// What a row costs that a shard evaluates, of one that comes to the router in a page.
-  private static final double SHARD_ROW_COST = 1.0 / 16;
+  static final double SHARD_ROW_COST = 1.0 / 16;
 
   private static final double START_COST = 10;
   private static final double SHARD_COST = 20;
@@ -375,6 +375,13 @@ public final class StoredTables implements Tables {
   }
 
   @Override
+  public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+    NearestNeighbours search =
+        NearestNeighbours.of(layouts.apply(access.relation().id()), access, ranking);
+    return search == null ? null : search.path(profile(access.relation()).selectivity().rows());
+  }
+
+  @Override
   public boolean takes(RowLock lock) {
     return locks.defers(lock);
   }
@@ -424,6 +431,16 @@ public final class StoredTables implements Tables {
       return BatchSource.of(new Batch(0, List.of()));
     }
     TableLayout layout = layouts.apply(access.relation().id());
+    Ranking ranking = work.ranking();
+    if (ranking != null && layout.indexNumbered(path.index()).index().vector() != null) {
+      return new VectorScan(
+          transaction,
+          layout,
+          Objects.requireNonNull(NearestNeighbours.of(layout.vectorIndex(path.index()), ranking)),
+          access,
+          context,
+          () -> open(access, paths(access).getFirst().inAnyOrder(), work, context));
+    }
     IndexLayout index = ordered(layout, path);
     IndexMatch match = match(index, Comparison.among(access.conditions()));
     KeysetBound keyset = KeysetBound.of(match, access.conditions());

@@ -45,6 +45,7 @@ public final class TableLayout {
   private final Set<Integer> loose;
   // by the numbers of the indexes that were read
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
+  private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
   private final boolean callsFunctions;
   private final boolean formatsBySettings;
@@ -278,6 +279,10 @@ public final class TableLayout {
   byte[] rowKeyMapping(EntryLayout index) {
     return rowKeyMappings.computeIfAbsent(
         index.index().number(), _ -> RowKeyMapping.encode(index, rows()));
+  }
+
+  VectorIndex vectorIndex(int number) {
+    return vectorIndexes.computeIfAbsent(number, _ -> new VectorIndex(indexNumbered(number)));
   }
 
   /// Returns the layout of rows.

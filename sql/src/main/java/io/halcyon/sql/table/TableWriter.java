@@ -14,11 +14,14 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
@@ -38,8 +41,9 @@ final class TableWriter {
   private final RowConditions conditions;
   private final List<Entries> indexes = new ArrayList<>();
   private final List<TermEntries> inverted = new ArrayList<>();
+  private final Map<VectorIndex, Centroids> centroids = new HashMap<>();
 
-  /// An ordered index, compiled.
+  /// An index with at most one entry for each row, compiled.
   private record Entries(
       EntryLayout layout,
       List<CompiledExpression> expressions,
@@ -72,7 +76,8 @@ final class TableWriter {
     int width = layout.table().columns().size();
     this.conditions = RowConditions.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
-      if (index.index().inverted()) {
+      boolean vector = index.index().vector() != null;
+      if (index.index().inverted() && !vector) {
         inverted.add(new TermEntries(index, ofKeys));
         continue;
       }
@@ -80,7 +85,9 @@ final class TableWriter {
       indexes.add(
           new Entries(
               index.entries(),
-              Lists.map(index.expressions(), each -> CompiledExpression.of(each, width)),
+              Lists.map(
+                  vector ? index.subjects() : index.expressions(),
+                  each -> CompiledExpression.of(each, width)),
               predicate == null ? null : CompiledExpression.of(predicate, width)));
     }
   }
@@ -375,6 +382,7 @@ final class TableWriter {
             : (BooleanVector) entries.predicate().evaluate(columns, ofKeys);
     List<Vector> values =
         Lists.map(entries.expressions(), each -> each.evaluate(columns, has, ofKeys));
+    boolean vector = entries.layout().index().vector() != null;
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
       if (has != null && !Boolean.TRUE.equals(has.get(row))) {
@@ -385,9 +393,26 @@ final class TableWriter {
       for (int i = 0; i < expressions.length; i++) {
         expressions[i] = values.get(i).get(row);
       }
-      keys.add(entries.layout().key(rows.row(row), expressions));
+      keys.add(
+          vector
+              ? vectorKey(entries.layout(), rows.row(row), expressions[0])
+              : entries.layout().key(rows.row(row), expressions));
     }
     return new Keys(entries, keys);
+  }
+
+  /// Returns null for NULL, which a vector index leaves out.
+  private byte @Nullable [] vectorKey(
+      EntryLayout entries, @Nullable Object[] row, @Nullable Object value) {
+    if (value == null) {
+      return null;
+    }
+    VectorIndex index = layout.vectorIndex(entries.index().number());
+    long list =
+        centroids
+            .computeIfAbsent(index, _ -> index.centroids(writes::peek))
+            .listOf(index.point((DenseVector) value));
+    return entries.key(row, new @Nullable Object[] {list});
   }
 
   /// Returns the table's own columns.

@@ -31,7 +31,9 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// Returns the way by an index; null if it serves none of some conditions.
   static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
     List<TermCondition> served =
-        index.index().inverted() ? TermCondition.among(conditions, index) : List.of();
+        index.index().inverted() && index.index().vector() == null
+            ? TermCondition.among(conditions, index)
+            : List.of();
     return served.isEmpty() ? null : new TermScan(index, served);
   }
 

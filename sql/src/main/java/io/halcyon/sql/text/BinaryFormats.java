@@ -14,6 +14,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Network;
@@ -73,6 +74,7 @@ public final class BinaryFormats {
               .putLong(uuid.getLeastSignificantBits())
               .array();
       case Numeric numeric -> numeric(numeric);
+      case DenseVector vector -> vector.toBytes();
       case Interval(int months, int days, long micros) ->
           ByteBuffer.allocate(16).putLong(micros).putInt(days).putInt(months).array();
       case TimeWithZone(long micros, int zone) ->
@@ -253,6 +255,7 @@ public final class BinaryFormats {
       case "inet", "cidr" -> readNetwork(type, in);
       case "uuid" -> new UUID(in.getLong(), in.getLong());
       case "numeric" -> readNumeric(in);
+      case "vector" -> DenseVector.read(in);
       case "interval" -> BinaryTimes.interval(in);
       case "timetz" -> BinaryTimes.timeWithZone(in);
       case "bit", "varbit" -> readBits(in);

@@ -11,6 +11,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Network;
@@ -66,6 +67,7 @@ public final class TextFormats {
       case "float4" -> (double) FloatText.readReal(text);
       case "float8" -> FloatText.readDouble(text);
       case "numeric" -> NumericText.read(text);
+      case "vector" -> DenseVectorText.read(text);
       case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" -> text;
       case "tsvector" -> SearchText.readVector(text);
       case "tsquery" -> QueryReader.read(text, null);
@@ -146,6 +148,7 @@ public final class TextFormats {
           NetworkText.write(Network.of(bytes), type.equals(Types.CIDR));
       case Bytes bytes -> BytesText.write(bytes, session.services().setting(BytesText.SETTING));
       case UUID uuid -> uuid.toString();
+      case DenseVector vector -> DenseVectorText.write(vector);
       case BitString bits -> bits.digits();
       case Json json -> JsonText.write(json);
       case Interval interval -> IntervalOutput.write(interval, IntervalStyle.of(session));

@@ -8,7 +8,7 @@ public final class TypeNames {
   ///
   /// @param modifier -1 if there is none
   public static String display(SqlType type, int modifier) {
-    if (type.isArray() && !type.name().endsWith("vector")) {
+    if (type.isArray() && !Types.isVector(type)) {
       return display(Types.elementOf(type), modifier) + "[]";
     }
     if (modifier < 0) {
@@ -29,6 +29,7 @@ public final class TypeNames {
               + ")";
       case Types.BIT_OID -> "bit(" + modifier + ")";
       case Types.VARBIT_OID -> "bit varying(" + modifier + ")";
+      case Types.VECTOR_OID -> "vector(" + modifier + ")";
       case Types.TIME_OID -> "time(" + modifier + ") without time zone";
       case Types.TIMETZ_OID -> "time(" + modifier + ") with time zone";
       case Types.TIMESTAMP_OID -> "timestamp(" + modifier + ") without time zone";

@@ -25,6 +25,7 @@ public final class Types {
   public static final int TIMETZ_OID = 1266;
   public static final int BIT_OID = 1560;
   public static final int VARBIT_OID = 1562;
+  public static final int VECTOR_OID = 15_600;
   public static final int NUMERIC_OID = 1700;
 
   private static final Map<Integer, SqlType> BY_OID = new HashMap<>();
@@ -66,6 +67,7 @@ public final class Types {
   public static final SqlType TIMETZ = named("timetz");
   public static final SqlType BIT = named("bit");
   public static final SqlType VARBIT = named("varbit");
+  public static final SqlType VECTOR = named("vector");
   public static final SqlType NUMERIC = named("numeric");
   public static final SqlType UUID = named("uuid");
   public static final SqlType INET = named("inet");

@@ -55,6 +55,7 @@ public final class Order {
       case "tsquery" -> (left, right) -> ((TsQuery) left).compareTo((TsQuery) right);
       case "numeric" -> (left, right) -> ((Numeric) left).compareTo((Numeric) right);
       case "interval" -> (left, right) -> ((Interval) left).compareTo((Interval) right);
+      case "vector" -> (left, right) -> ((DenseVector) left).compareTo((DenseVector) right);
       case "timetz" -> (left, right) -> ((TimeWithZone) left).compareTo((TimeWithZone) right);
       case "bytea", "inet", "cidr" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);

@@ -50,6 +50,7 @@ public final class AnswerCorpus {
           "actions",
           "lookalikes",
           "catalogs",
+          "vector",
           "references",
           "ranges",
           "exclusions",

@@ -65,6 +65,7 @@ class EveryFunctionTest {
       regconfig  simple ; english ; 1
       tsvector   ; a ; a:1A,16383 b:2
       tsquery    ; !a ; a:* <16384> (b | !a)
+      vector     [0] ; [1,-2,3] ; [3e38,-3e38,1e-45]
       _float4    {} ; {0,0,0,0} ; {1,-1,nan,1}
       _char      {} ; {a,NULL}
       _text      {} ; {a,0} ; {NULL} ; {{a,b},{c,d}} ; {2000000000}

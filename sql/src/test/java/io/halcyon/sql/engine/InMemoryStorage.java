@@ -15,6 +15,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.MultiRangeFragment;
 import io.halcyon.sql.table.RowKeyMapping;
 import io.halcyon.sql.table.RowPatch;
 import java.time.Duration;
@@ -110,9 +111,11 @@ final class InMemoryStorage implements Storage {
     committed = committed.minus(key);
   }
 
-  /// What one thread has read by `get`, `peek` and `scan`, and written by `put`.
+  /// What one thread has read by `get`, `peek` and `scan`, had shards evaluate, and written by
+  /// `put`.
   static final class Counts {
     long rowsRead;
+    long rowsEvaluated;
     long rowsWritten;
     long bytesWritten;
   }
@@ -385,8 +388,11 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public ShardScan scanAtShards(
-        byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-      NavigableMap<byte[], byte[]> left = new TreeMap<>(base.subMap(start, end));
+        byte[] start, byte[] end, byte @Nullable [] part, byte[] request) {
+      MultiRangeFragment asked = MultiRangeFragment.of(request, start, end);
+      byte[] fragment = asked.fragment();
+      NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
+      asked.ranges().forEach(range -> left.putAll(base.subMap(range.start(), range.toBefore())));
       return new ShardScan() {
         @Override
         public byte @Nullable [] next() {
@@ -399,6 +405,7 @@ final class InMemoryStorage implements Storage {
           boolean more = true;
           for (int rows = 0; more && rows < 10 * PAGE && !left.isEmpty(); rows++) {
             var entry = left.pollFirstEntry();
+            COUNTS.get().rowsEvaluated++;
             byte[] key = entry.getKey();
             boolean longer = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
             if (!longer || rows == 10 * PAGE - 1 || left.isEmpty()) {

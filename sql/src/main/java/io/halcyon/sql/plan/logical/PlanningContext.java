@@ -1,6 +1,7 @@
 package io.halcyon.sql.plan.logical;
 
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Position;
@@ -14,6 +15,7 @@ import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.Totality;
+import io.halcyon.sql.session.VectorSettings;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
@@ -103,6 +105,17 @@ public final class PlanningContext {
       var _ = profile(access.relation());
     }
     return environment.tables().paths(access);
+  }
+
+  /// Returns the path by a vector index, unless the session asks for exact searches.
+  public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+    AccessPath path =
+        access.relation().kind().computed()
+            ? null
+            : environment.tables().nearestPath(access, ranking);
+    return path != null && observe(now -> VectorSettings.usesIndexes(now.evaluation().session()))
+        ? path
+        : null;
   }
 
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {

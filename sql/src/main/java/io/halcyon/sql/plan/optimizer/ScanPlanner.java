@@ -28,6 +28,10 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
   /// An `OR` with more operands does not get a scan for each.
   private static final int UNION_SCANS_MAX = 8;
 
+  /// An exact search through another index may cost this many unfiltered vector index scans,
+  /// because selective predicates make those take several rounds.
+  private static final int EXACT_SEARCH_COST_FACTOR = 16;
+
   PhysicalPlan plan(List<BoundExpression> predicates, RequiredProperties required) {
     PhysicalPlan whole = single(predicates, required);
     // A row that is locked may have passed from one operand to another meanwhile.
@@ -116,6 +120,14 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
       path = context.readsFreely() ? selector.orAtShards(path, paths) : path;
     }
     List<BoundExpression> bounds = List.copyOf(context.bounding(all, path));
+    Ranking ranking = required.ranking();
+    AccessPath nearest = ranking == null ? null : context.nearestPath(all, ranking);
+    if (nearest != null
+        && (bounds.isEmpty()
+            || path.costInAnyOrder() > EXACT_SEARCH_COST_FACTOR * nearest.cost())) {
+      path = nearest;
+      bounds = List.of();
+    }
     boolean sorted = selector.delivers(path);
     // A derived predicate that bounds no key would be checked in vain.
     TableAccess access =

@@ -1,0 +1,50 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.value.DenseVector;
+import io.halcyon.sql.value.VectorDistance;
+import java.util.Arrays;
+import java.util.List;
+
+/// The centres of the lists of a vector index. Immutable.
+///
+/// @param centres none for an untrained index, whose one list is number 0
+/// @param trainedOn how many vectors the index had when they were computed
+record Centroids(List<DenseVector> centres, long trainedOn) {
+  static final Centroids UNTRAINED = new Centroids(List.of(), 0);
+
+  Centroids {
+    centres = List.copyOf(centres);
+  }
+
+  int lists() {
+    return Math.max(1, centres.size());
+  }
+
+  /// Returns the list with the least Euclidean distance, the first of equals. Entries are found
+  /// again by this, so it is a stored format.
+  int listOf(DenseVector point) {
+    int best = 0;
+    float least = Float.POSITIVE_INFINITY;
+    for (int list = 0; list < centres.size(); list++) {
+      float distance = VectorDistance.squaredL2(centres.get(list).elements(), point.elements());
+      if (distance < least) {
+        least = distance;
+        best = list;
+      }
+    }
+    return best;
+  }
+
+  /// Returns the numbers of all lists, the nearest first.
+  int[] ranked(DenseVector point, VectorDistance distance) {
+    // Each is `distance, as an int of the same order | list`.
+    long[] order = new long[lists()];
+    for (int list = 0; list < centres.size(); list++) {
+      int bits =
+          Float.floatToIntBits(
+              (float) distance.between(centres.get(list).elements(), point.elements()));
+      order[list] = ((long) (bits < 0 ? bits ^ Integer.MAX_VALUE : bits) << Integer.SIZE) | list;
+    }
+    return Arrays.stream(order).sorted().mapToInt(each -> (int) each).toArray();
+  }
+}

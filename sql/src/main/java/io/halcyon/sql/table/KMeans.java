@@ -1,0 +1,43 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.value.DenseVector;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Clusters vectors by Lloyd's algorithm. Stateless.
+final class KMeans {
+  private static final int ITERATIONS = 8;
+
+  private KMeans() {}
+
+  /// Returns at most `count` centres.
+  ///
+  /// @param sample in random order; its first distinct points are the initial centres
+  /// @param working called for each point; may throw
+  static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable working) {
+    List<DenseVector> centres = sample.stream().distinct().limit(count).toList();
+    for (int i = 0; i < ITERATIONS; i++) {
+      centres = means(sample, new Centroids(centres, sample.size()), working);
+    }
+    return centres;
+  }
+
+  /// Returns the mean of each cluster that has points.
+  private static List<DenseVector> means(
+      List<DenseVector> sample, Centroids clusters, Runnable working) {
+    double[][] sums = new double[clusters.lists()][sample.getFirst().dimensions()];
+    int[] sizes = new int[sums.length];
+    for (DenseVector point : sample) {
+      working.run();
+      int list = clusters.listOf(point);
+      sizes[list]++;
+      for (int i = 0; i < point.dimensions(); i++) {
+        sums[list][i] += point.elements()[i];
+      }
+    }
+    return IntStream.range(0, sums.length)
+        .filter(list -> sizes[list] > 0)
+        .mapToObj(list -> DenseVector.mean(sums[list], sizes[list]))
+        .toList();
+  }
+}

@@ -1,0 +1,61 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.ring.Tokens;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.value.DenseVector;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// A uniform sample of the vectors of an index: those whose rows' keys have the least hashes. So it
+/// does not depend on the order in which shards answer. Owned by one thread.
+final class VectorSample {
+  /// Bounds the centroids that each router keeps for an index, to 16 MiB.
+  private static final int CENTROID_ELEMENTS_MAX = 4 << 20;
+
+  private static final int POINTS_PER_LIST_MIN = 8;
+  private static final int OVERHEAD_BYTES = 32;
+
+  private record Drawn(long hash, DenseVector point) {}
+
+  private static final Comparator<Drawn> BY_HASH = Comparator.comparingLong(Drawn::hash);
+
+  private final PriorityQueue<Drawn> kept = new PriorityQueue<>(BY_HASH.reversed());
+  private final long bytesMax;
+  private long seen;
+
+  VectorSample(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  void add(byte[] rowKey, DenseVector point) {
+    seen++;
+    kept.add(new Drawn(Tokens.of(rowKey, 0, rowKey.length), point));
+    if (kept.size() > POINTS_PER_LIST_MIN
+        && kept.size() * (Footprint.ofOne(point) + OVERHEAD_BYTES) > bytesMax) {
+      kept.remove();
+    }
+  }
+
+  /// @param working called often; may throw
+  Centroids centroids(VectorIndexOptions options, Runnable working) {
+    if (seen <= VectorTraining.UNTRAINED_VECTORS_MAX) {
+      return Centroids.UNTRAINED;
+    }
+    int wanted =
+        switch (options.method()) {
+          case IVFFLAT -> options.valueOf(VectorIndexOptions.LISTS);
+          case HNSW -> (int) Math.sqrt((double) seen);
+        };
+    int affordable = CENTROID_ELEMENTS_MAX / kept.element().point().dimensions();
+    int lists = Math.min(wanted, Math.min(affordable, kept.size() / POINTS_PER_LIST_MIN));
+    List<DenseVector> points =
+        kept.stream()
+            .sorted(BY_HASH)
+            .limit((long) lists * options.valueOf(VectorIndexOptions.EF_CONSTRUCTION))
+            .map(Drawn::point)
+            .toList();
+    return new Centroids(KMeans.centres(points, lists, working), seen);
+  }
+}
