@@ -4,6 +4,7 @@ import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import io.halcyon.bench.tpch.TpchCommand;
+import io.halcyon.bench.vector.VectorCommand;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Spec;
       TransferCommand.class,
       TpccCommand.class,
       TpchCommand.class,
+      VectorCommand.class,
       IsolationCommand.class,
       ScaleOutCommand.class,
       RawCommand.class,

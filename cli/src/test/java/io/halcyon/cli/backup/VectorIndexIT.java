@@ -1,34 +1,36 @@
 package io.halcyon.cli.backup;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.util.List;
-import io.halcyon.client.SqlClient;
-import io.halcyon.client.SqlRow;
-import io.halcyon.client.SqlSession;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlRow;
+import io.halcyon.client.SqlSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A trained vector index on real shards: snapshots, a split, lost leaders, backup and restore.
 @Timeout(600)
 class VectorIndexIT {
-  private static final String SEARCH = "SELECT n FROM items ORDER BY v <-> '[0.1,0.2,0.3,0.4]' LIMIT 200";
+  private static final String SEARCH =
+      "SELECT n FROM items ORDER BY v <-> '[0.1,0.2,0.3,0.4]' LIMIT 200";
 
   @Test
   void searchesKeepTheirAnswers(@TempDir Path directory) throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).start()) {
       SqlClient sql = cluster.client().sql();
-      sql.update("CREATE TABLE items AS SELECT n, ARRAY[sin(n), sin(n * 1.37), sin(n * 2.113), sin(n * 0.5171)]::vector(4) v FROM generate_series(1, 5500) n");
+      sql.update(
+          "CREATE TABLE items AS SELECT n, ARRAY[sin(n), sin(n * 1.37), sin(n * 2.113), sin(n * 0.5171)]::vector(4) v FROM generate_series(1, 5500) n");
       List<Long> exact = numbers(sql.query(SEARCH));
       sql.update("CREATE INDEX near ON items USING ivfflat (v) WITH (lists = 100)");
       List<Long> before = numbers(sql.query(SEARCH));

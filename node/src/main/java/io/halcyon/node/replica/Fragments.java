@@ -1,9 +1,5 @@
 package io.halcyon.node.replica;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
-import io.halcyon.sql.storage.KeyRange;
-import io.halcyon.sql.table.MultiRangeFragment;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
@@ -18,15 +14,18 @@ import io.halcyon.raftstorage.engine.Extract;
 import io.halcyon.raftstorage.engine.RowVisitor;
 import io.halcyon.raftstorage.engine.WalkEnd;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.MultiRangeFragment;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
@@ -95,7 +94,7 @@ final class Fragments {
     }
     requireCovered(readAt);
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
-BiFunction<List<KeyRange>, Rows, WalkEnd> walk = (ranges, rows) -> walk(ranges, readAt, rows);
+    BiFunction<List<KeyRange>, Rows, WalkEnd> walk = (ranges, rows) -> walk(ranges, readAt, rows);
     Span span = new Span(new Key(start), new Key(end));
     IntentIndex index = replica.intentIndex();
     if (!blocking.isEmpty() && index != null && index.isResolving(span)) {
@@ -162,10 +161,14 @@ BiFunction<List<KeyRange>, Rows, WalkEnd> walk = (ranges, rows) -> walk(ranges, 
     byte[] fragment = request.getFragment().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
-var asked = MultiRangeFragment.of(fragment, request.getStart().toByteArray(), request.getEnd().toByteArray());
+      var asked =
+          MultiRangeFragment.of(
+              fragment, request.getStart().toByteArray(), request.getEnd().toByteArray());
       FragmentRun run = FragmentRun.of(asked.fragment(), () -> requireBefore(deadlineNanos));
       long begun = serving.nowNanos();
-      Rows rows = new Rows(run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean());
+      Rows rows =
+          new Rows(
+              run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean());
       WalkEnd walked = walk.apply(asked.ranges(), rows);
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
@@ -196,7 +199,8 @@ var asked = MultiRangeFragment.of(fragment, request.getStart().toByteArray(), re
       if (rows.full.get()) {
         return new WalkEnd(range.start(), shown);
       }
-      WalkEnd end = replica.store().walk(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
+      WalkEnd end =
+          replica.store().walk(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
       shown = Math.max(shown, end.shown());
       if (end.resumeKey() != null) {
         return new WalkEnd(end.resumeKey(), shown);
@@ -246,7 +250,7 @@ var asked = MultiRangeFragment.of(fragment, request.getStart().toByteArray(), re
     @Override
     public boolean take(Extract extract) {
       full.set(!run.take(((Owned) extract).columns) || !timeLeft.getAsBoolean());
-return !full.get();
+      return !full.get();
     }
   }
 

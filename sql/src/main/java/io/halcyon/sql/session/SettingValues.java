@@ -236,7 +236,8 @@ public final class SettingValues {
       }
 
       case "standard_conforming_strings" -> onlyOn(name, text);
-      case "row_security", "enable_indexscan",
+      case "row_security",
+          "enable_indexscan",
           "default_transaction_read_only",
           "default_transaction_deferrable",
           "check_function_bodies",

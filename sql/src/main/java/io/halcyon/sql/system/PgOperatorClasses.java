@@ -1,10 +1,10 @@
 package io.halcyon.sql.system;
 
-import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
@@ -72,7 +72,12 @@ final class PgOperatorClasses {
     addOfExtension(all, BTREE, "vector_ops", Types.VECTOR_OID, true);
     for (VectorIndexOptions.Method method : VectorIndexOptions.Method.values()) {
       for (OperatorClass each : Lists.filter(List.of(OperatorClass.values()), method::supports)) {
-        addOfExtension(all, PgRelations.methodNamed(method.sqlName()), each.sqlName(), Types.VECTOR_OID, method.isDefault(each));
+        addOfExtension(
+            all,
+            PgRelations.methodNamed(method.sqlName()),
+            each.sqlName(),
+            Types.VECTOR_OID,
+            method.isDefault(each));
       }
     }
     return List.copyOf(all);

@@ -56,11 +56,11 @@ final class PgRelations {
 
   /// Returns the OID of an index's access method.
   static long methodOf(IndexDescriptor index) {
-return methodNamed(SystemTexts.method(index));
-}
+    return methodNamed(SystemTexts.method(index));
+  }
 
-static long methodNamed(String name) {
-return Objects.requireNonNull(METHODS.get(name));
+  static long methodNamed(String name) {
+    return Objects.requireNonNull(METHODS.get(name));
   }
 
   private static void classes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

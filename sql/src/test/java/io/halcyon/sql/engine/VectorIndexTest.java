@@ -1,9 +1,9 @@
 package io.halcyon.sql.engine;
 
-import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -104,19 +104,24 @@ class VectorIndexTest {
   })
   void aFilterDoesNotShortenTheLimit(String filter, int rows) {
     String query = "select id from t where " + filter + NEAREST;
-    assertThat(sql.run(query)).hasSize(rows).filteredOn(exactly(query)::contains).hasSizeGreaterThanOrEqualTo(Math.min(rows, 9));
+    assertThat(sql.run(query))
+        .hasSize(rows)
+        .filteredOn(exactly(query)::contains)
+        .hasSizeGreaterThanOrEqualTo(Math.min(rows, 9));
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = ';', value = {
-    "select '1,2'::vector; 22P02",
-    "select '[1,,2]'::vector; 22P02",
-    "select '[1f]'::vector; 22P02",
-    "create index on t using hnsw (v); 42704",
-    "create index on t using hnsw (v vector_l2_ops) with (lists = 1); 22023",
-    "create index on t using ivfflat (v) with (lists = 0); 22023",
-    "alter table t alter v type vector; 22023"
-  })
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "select '1,2'::vector; 22P02",
+        "select '[1,,2]'::vector; 22P02",
+        "select '[1f]'::vector; 22P02",
+        "create index on t using hnsw (v); 42704",
+        "create index on t using hnsw (v vector_l2_ops) with (lists = 1); 22023",
+        "create index on t using ivfflat (v) with (lists = 0); 22023",
+        "alter table t alter v type vector; 22023"
+      })
   void badInputIsRefused(String statement, String state) {
     assertThat(sql.ask(statement).error()).extracting("sqlState").isEqualTo(state);
   }
@@ -124,7 +129,8 @@ class VectorIndexTest {
   @Test
   void theBinaryFormIsPgvectors() {
     sql.run("create table u as select '[1,-2]'::vector v; copy u to stdout (format binary)");
-    assertThat(HexFormat.of().formatHex(sql.copied.toByteArray())).endsWith("0000000c000200003f800000c0000000ffff");
+    assertThat(HexFormat.of().formatHex(sql.copied.toByteArray()))
+        .endsWith("0000000c000200003f800000c0000000ffff");
     sql.toCopy.add(sql.copied.toByteArray());
     sql.run("copy u from stdin (format binary)");
     assertThat(sql.run("table u")).containsExactly("[1,-2]", "[1,-2]");
