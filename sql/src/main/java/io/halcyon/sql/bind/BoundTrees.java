@@ -329,6 +329,24 @@ public final class BoundTrees {
     return replaceChildren(expression, child -> remap(child, place));
   }
 
+  /// Returns an expression with its input's columns replaced, in subqueries too.
+  public static BoundExpression replaceColumns(
+      BoundExpression expression, UnaryOperator<BoundExpression> replacement) {
+    return switch (expression) {
+      case BoundExpression.Column column ->
+          column.levelsUp() == 0 ? replacement.apply(column) : column;
+      case BoundExpression.Subquery subquery when !OuterReferences.in(subquery.query()) -> subquery;
+      case BoundExpression.Subquery subquery ->
+          InnerRewriting.rewrite(
+              subquery,
+              (inner, levels) ->
+                  inner instanceof BoundExpression.Column column && column.levelsUp() == levels
+                      ? replacement.apply(column)
+                      : null);
+      default -> replaceChildren(expression, child -> replaceColumns(child, replacement));
+    };
+  }
+
   private static BoundExpression shifted(BoundExpression.Column column, int offset) {
     return new BoundExpression.Column(
         column.at(),

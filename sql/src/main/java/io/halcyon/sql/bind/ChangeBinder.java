@@ -170,12 +170,14 @@ public final class ChangeBinder {
     final Target target;
     final PolicyBinder policies;
     private final Command command;
+    private final TableRef.Relation written;
     private final @Nullable BoundQuery joined;
     private final @Nullable BoundExpression condition;
 
     Source(
         TableRef.Relation table, List<TableRef> from, @Nullable Expression where, Command command) {
       this.command = command;
+      written = table;
       aim = aim(table.name(), command);
       target = aim.target();
       policies = policies(aim);
@@ -196,7 +198,8 @@ public final class ChangeBinder {
       BoundQuery.Scan all =
           new BoundQuery.Scan(
               table, table.outputs(), command == Command.DELETE ? RowLock.REMOVAL : RowLock.CHANGE);
-      return aim.named().shown(policies.rows(all, command, reads));
+      return aim.named()
+          .shown(FromBinder.only(written, aim.named().named(), policies.rows(all, command, reads)));
     }
 
     boolean isRead(Returning returning, Collection<BoundExpression> assigned) {

@@ -209,8 +209,11 @@ final class FromBinder {
     }
     return switch (found.kind()) {
       case TABLE ->
-          new PolicyBinder(context, found, context.view)
-              .read(new BoundQuery.Scan(scanned, named, lock));
+          only(
+              relation,
+              found,
+              new PolicyBinder(context, found, context.view)
+                  .read(new BoundQuery.Scan(scanned, named, lock)));
       case VIRTUAL -> new BoundQuery.Scan(scanned, named, lock);
       case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
         if (lock != null) {
@@ -348,5 +351,13 @@ final class FromBinder {
           shown[i], new OutputColumn(alias.columns().get(i), column.type(), column.modifier()));
     }
     return List.copyOf(named);
+  }
+
+  /// Applies `ONLY`, if it is written: a partitioned table has no rows of its own.
+  static BoundQuery only(TableRef.Relation written, RelationDescriptor table, BoundQuery rows) {
+    return written.only() && table.partitioned()
+        ? new BoundQuery.Filter(
+            rows, new BoundExpression.Constant(written.at(), Types.BOOL, -1, false))
+        : rows;
   }
 }

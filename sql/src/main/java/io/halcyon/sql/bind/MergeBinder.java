@@ -73,11 +73,14 @@ final class MergeBinder {
         BoundQuery.Join.of(
             inserts ? BoundQuery.Join.Kind.LEFT : BoundQuery.Join.Kind.INNER,
             source,
-            policies.rows(
-                new BoundQuery.Scan(
-                    target.stored(), columns, changesMatched ? RowLock.CHANGE : null),
-                Policies.Command.SELECT,
-                false),
+            FromBinder.only(
+                merge.table(),
+                target.relation(),
+                policies.rows(
+                    new BoundQuery.Scan(
+                        target.stored(), columns, changesMatched ? RowLock.CHANGE : null),
+                    Policies.Command.SELECT,
+                    false)),
             on,
             false);
     List<Merge.When> whens = new ArrayList<>();

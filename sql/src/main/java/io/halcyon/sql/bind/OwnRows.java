@@ -1,6 +1,8 @@
 package io.halcyon.sql.bind;
 
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Tells whether a change looks at its own table. Stateless.
 public final class OwnRows {
@@ -18,6 +20,19 @@ public final class OwnRows {
 
   /// Returns what tells the scans of the table that is changed.
   public static Predicate<BoundQuery.Scan> ofTarget(BoundChange change) {
-    return scan -> scan.relation().id() == change.target().relation().id();
+    return scan -> mayShareRows(scan.relation(), change.target().relation());
+  }
+
+  /// A partitioned table shares rows with its partitions, all of which have its columns.
+  private static boolean mayShareRows(RelationDescriptor one, RelationDescriptor other) {
+    return one.id() == other.id()
+        || ((one.partitioned() || other.partitioned()) && names(one).equals(names(other)));
+  }
+
+  private static Set<String> names(RelationDescriptor table) {
+    return table.columns().stream()
+        .map(RelationDescriptor.Column::name)
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.toSet());
   }
 }

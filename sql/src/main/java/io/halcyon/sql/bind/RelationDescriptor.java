@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.type.SqlType;
@@ -26,6 +27,9 @@ public record RelationDescriptor(
     Kind kind,
     @Nullable Query definition,
     @Nullable WholeRow row) {
+  /// A partitioned table's hidden column `tableoid`. No other column has this modifier.
+  public static final OutputColumn TABLE_OID = new OutputColumn("", Types.OID, -2);
+
   public RelationDescriptor {
     columns = List.copyOf(columns);
     key = List.copyOf(key);
@@ -96,6 +100,12 @@ public record RelationDescriptor(
             new OutputColumn(
                 column.hidden() ? "" : column.name(), column.type(), column.modifier()))
         .toList();
+  }
+
+  /// Returns whether it is a partitioned table, whose rows are stored in other tables.
+  public boolean partitioned() {
+    return Lists.any(
+        columns, column -> column.hidden() && column.modifier() == TABLE_OID.modifier());
   }
 
   /// What rows are made of.

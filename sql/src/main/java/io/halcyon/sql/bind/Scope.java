@@ -438,6 +438,11 @@ public final class Scope {
     Source source = tables.getFirst();
     requireReferable(source.name(), at);
     source.traits().reads.add(ColumnUse.SYSTEM);
+    int computed = source.columns().indexOf(RelationDescriptor.TABLE_OID);
+    if (computed >= 0) {
+      return new BoundExpression.Column(
+          at, Types.OID, -1, levels, source.first() + computed, source.name(), parts.getLast());
+    }
     return BoundTrees.raise(
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }

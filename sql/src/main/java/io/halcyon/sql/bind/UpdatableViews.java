@@ -10,6 +10,7 @@ import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Types;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -171,7 +172,9 @@ public final class UpdatableViews {
         new Destination.View(
             view,
             parts.columns().subList(0, view.columns().size()),
-            parts.condition(),
+            from.only() && base.partitioned()
+                ? new BoundExpression.Constant(NOWHERE, Types.BOOL, -1, false)
+                : parts.condition(),
             context.catalog.isBarrier(view.id()),
             context.catalog.checkOption(view.id()));
     return new Found(under.under(own));

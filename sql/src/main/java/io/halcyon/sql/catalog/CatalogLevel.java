@@ -21,6 +21,7 @@ public final class CatalogLevel {
   static final int NEWEST = 14;
 
   private static final int VECTORS = 14;
+  private static final int PARTITIONING = 14;
   private static final int LOCAL_INDEXES = 13;
 
   /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
@@ -134,6 +135,8 @@ public final class CatalogLevel {
           when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
           BUILT_IN_TRIGGERS;
       case Descriptor _ when hasVectors(object) -> VECTORS;
+      case TableDescriptor table when table.partitioned() || table.partition() != null ->
+          PARTITIONING;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;

@@ -46,6 +46,7 @@ public final class CatalogSnapshot {
   private volatile @Nullable List<RoleDescriptor> roles;
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
+  private final PartitionTrees partitions;
   // The same version in other scopes, as far as they were asked for; all of them share this.
   private final Map<Integer, CatalogSnapshot> scopes;
 
@@ -72,6 +73,7 @@ public final class CatalogSnapshot {
     this.objects = objects;
     this.scopes = scopes;
     this.routines = new Routines(this);
+    this.partitions = new PartitionTrees(this);
   }
 
   /// Returns the id of the database that an object is in; {@link #CLUSTER} for roles and databases.
@@ -286,6 +288,10 @@ public final class CatalogSnapshot {
     return routines;
   }
 
+  public PartitionTrees partitions() {
+    return partitions;
+  }
+
   public @Nullable SchemaDescriptor schema(String name) {
     return named(SchemaDescriptor.class, databaseId(), name);
   }
@@ -432,7 +438,14 @@ public final class CatalogSnapshot {
     Deque<Integer> left = new ArrayDeque<>(changing);
     for (Integer id = left.poll(); id != null; id = left.poll()) {
       table(id).foreignKeys().forEach(key -> reached.add(key.table()));
-      referring(id).stream().map(TableDescriptor::id).filter(changing::add).forEach(left::add);
+      for (TableDescriptor referenced : partitions.withAncestors(table(id))) {
+        referring(referenced.id()).stream()
+            .filter(
+                child -> Lists.any(child.foreignKeys(), key -> child.inheritedFrom(key.id()) == 0))
+            .map(TableDescriptor::id)
+            .filter(changing::add)
+            .forEach(left::add);
+      }
     }
     reached.addAll(changing);
     return reached;

@@ -170,4 +170,19 @@ public record ColumnDescriptor(
   public boolean copied() {
     return !hidden() && generated() != Generated.STORED;
   }
+
+  /// Returns it as a new column of a partition. An identity is not inherited.
+  public ColumnDescriptor inherited(int newId) {
+    return new ColumnDescriptor(
+        newId,
+        name,
+        sqlType(),
+        modifier,
+        notNull,
+        identity() ? null : defaultText,
+        identity() ? Generated.NO : generated,
+        false,
+        null,
+        null);
+  }
 }

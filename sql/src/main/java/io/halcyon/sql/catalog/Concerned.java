@@ -35,7 +35,12 @@ public final class Concerned {
     for (Difference change : Lists.filter(Difference.between(before, after), counts)) {
       if (change.latest() instanceof TableDescriptor table) {
         ids.add(table.id());
-        ids.addAll(parents(change));
+        for (int referenced : parents(change)) {
+          if (before.find(referenced) instanceof TableDescriptor known) {
+            before.partitions().subtree(known).forEach(each -> ids.add(each.id()));
+          }
+        }
+        relatives(change, before, after).forEach(each -> ids.add(each.id()));
       } else if (change.old() instanceof OwnType type) {
         before.having(type).forEach(table -> ids.add(table.id()));
       } else if (change.old() instanceof RoleDescriptor role) {
@@ -44,6 +49,32 @@ public final class Concerned {
     }
     ids.removeIf(id -> !(before.find(id) instanceof TableDescriptor table) || table.temporary());
     return ids;
+  }
+
+  /// Returns a partition's ancestors, whose statements use it without naming it. If it has been
+  /// attached, also the tables whose partition constraints are narrower now.
+  private static List<TableDescriptor> relatives(
+      Difference change, CatalogSnapshot before, CatalogSnapshot after) {
+    List<TableDescriptor> found = new ArrayList<>();
+    if (change.old() instanceof TableDescriptor was) {
+      found.addAll(before.partitions().ancestors(was));
+    }
+    if (change.now() instanceof TableDescriptor is && is.partition() != null) {
+      PartitionTrees trees = after.partitions();
+      found.addAll(trees.ancestors(is));
+      boolean stays =
+          change.old() instanceof TableDescriptor was
+              && was.partition() != null
+              && was.parent() == is.parent()
+              && was.partition().bound().equals(is.partition().bound());
+      if (!stays) {
+        found.addAll(trees.descendants(is));
+        Stream.ofNullable(trees.scheme(after.table(is.parent())).defaultPartition())
+            .map(trees::subtree)
+            .forEach(found::addAll);
+      }
+    }
+    return found;
   }
 
   /// Returns the tables to which a table has other foreign keys now: deleting rows needs them all.

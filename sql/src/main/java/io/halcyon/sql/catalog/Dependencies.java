@@ -144,6 +144,9 @@ public final class Dependencies {
     if (object instanceof OwnType type) {
       ids.add(type.schema());
     }
+    if (object instanceof TableDescriptor table && table.partition() != null) {
+      ids.add(table.parent());
+    }
     if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
       ids.add(sequence.ownerTable());
     }
@@ -222,6 +225,9 @@ public final class Dependencies {
         policy.conditions().forEach(condition -> texts.add(condition.text()));
       }
       table.indexes().forEach(index -> texts.addAll(index.texts()));
+      if (table.partitionKey() != null) {
+        texts.addAll(table.partitionKey().texts());
+      }
     }
     if (object instanceof DomainDescriptor domain) {
       texts.add(domain.defaultText());

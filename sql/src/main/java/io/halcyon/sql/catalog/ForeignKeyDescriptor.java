@@ -1,7 +1,9 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /// A foreign key, held by the table that refers.
 ///
@@ -97,5 +99,27 @@ public record ForeignKeyDescriptor(
         isValidated,
         ofChild,
         ofParent);
+  }
+
+  /// Returns a key like it for another referring table.
+  ///
+  /// @param ids maps column ids to that table's
+  public ForeignKeyDescriptor copy(int newId, IntUnaryOperator ids) {
+    return new ForeignKeyDescriptor(
+        newId,
+        name,
+        Lists.map(columns, ids::applyAsInt),
+        table,
+        referenced,
+        index,
+        matchFull,
+        onUpdate,
+        onDelete,
+        Lists.map(setColumns, ids::applyAsInt),
+        deferrable,
+        initiallyDeferred,
+        validated,
+        childDisabled,
+        parentDisabled);
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -9,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -127,7 +129,12 @@ public record IndexDescriptor(
       this(column, expression, type, descending, nullsFirst, null, null, null);
     }
 
-    private Part withExpression(String text, int newType) {
+    /// Returns the same part over another table's column.
+    Part onColumn(int id) {
+      return new Part(id, expression, type, descending, nullsFirst, terms, exclusion, vector);
+    }
+
+    Part withExpression(String text, int newType) {
       return new Part(0, text, newType, descending, nullsFirst, terms, exclusion, vector);
     }
 
@@ -353,5 +360,54 @@ public record IndexDescriptor(
   /// Returns whether no two rows have the same key at any time.
   public boolean alwaysUnique() {
     return unique && !deferrable;
+  }
+
+  /// Returns an index like it for another table, without entries.
+  ///
+  /// @param columns maps column ids to that table's
+  public IndexDescriptor copy(int newId, int newNumber, IntUnaryOperator columns) {
+    return new IndexDescriptor(
+        newId,
+        newNumber,
+        name,
+        unique,
+        constraint,
+        nullsNotDistinct,
+        Lists.map(
+            parts,
+            part -> part.column() == 0 ? part : part.onColumn(columns.applyAsInt(part.column()))),
+        Lists.map(include, columns::applyAsInt),
+        predicate,
+        partFrom,
+        partCount,
+        State.PUBLIC,
+        null,
+        0,
+        deferrable,
+        initiallyDeferred,
+        Lists.map(declared, columns::applyAsInt),
+        local);
+  }
+
+  public IndexDescriptor inState(State newState) {
+    return new IndexDescriptor(
+        id,
+        number,
+        name,
+        unique,
+        constraint,
+        nullsNotDistinct,
+        parts,
+        include,
+        predicate,
+        partFrom,
+        partCount,
+        newState,
+        comment,
+        storage,
+        deferrable,
+        initiallyDeferred,
+        declared,
+        local);
   }
 }

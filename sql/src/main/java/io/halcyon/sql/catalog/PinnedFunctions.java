@@ -28,6 +28,13 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
 
   private static List<Stored> stored(TableDescriptor table) {
     List<Stored> all = new ArrayList<>();
+    if (table.partitionKey() != null) {
+      all.add(
+          new Stored(
+              table.id(),
+              "the partition key of table " + table.name(),
+              table.partitionKey().texts()));
+    }
     for (IndexDescriptor index : table.indexes()) {
       all.add(new Stored(index.id(), "index " + index.name(), index.texts()));
     }

@@ -33,6 +33,7 @@ public final class Routines {
 
   private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
   private final Map<String, List<Integer>> inConditions = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> inPartitions = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog) {
     this.catalog = catalog;
@@ -127,6 +128,18 @@ public final class Routines {
   /// Returns the ids of those that a table's triggers may call between the changes of its rows:
   /// before each row, or in a `WHEN`.
   public List<Integer> betweenRows(TableDescriptor table) {
+    return table.partitioned()
+        ? inPartitions.computeIfAbsent(
+            table.id(),
+            _ ->
+                catalog.partitions().withTriggers(table).stream()
+                    .flatMap(each -> ofRowTriggers(each).stream())
+                    .distinct()
+                    .toList())
+        : ofRowTriggers(table);
+  }
+
+  private List<Integer> ofRowTriggers(TableDescriptor table) {
     List<Integer> ids = new ArrayList<>();
     for (TriggerDescriptor trigger : Lists.filter(table.triggers(), TriggerDescriptor::eachRow)) {
       if (trigger.before()) {

@@ -10,9 +10,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// @param nextIndex number of the next index
 /// @param materialized null unless it is a materialized view, which is stored like a table
 /// @param triggers in the order of their names, in which they fire
+/// @param partitionKey null unless it is partitioned; its own storage then stays empty
+/// @param partition null unless it is a partition
 public record TableDescriptor(
     int id,
     int storage,
@@ -47,10 +51,16 @@ public record TableDescriptor(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.Unsaid.class)
         RowSecurity security,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PartitionKey partitionKey,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Partition partition)
     implements Descriptor, Relation {
   public TableDescriptor {
-    columns = List.copyOf(columns);
+    // System columns stay last, so that the others usually have the same ordinals in partitions.
+    columns =
+        partitionKey == null
+            ? List.copyOf(columns)
+            : columns.stream().sorted(Comparator.comparing(column -> column.id() < 0)).toList();
     indexes = List.copyOf(indexes);
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
@@ -63,6 +73,13 @@ public record TableDescriptor(
         triggers == null
             ? List.of()
             : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
+    if (partition != null) {
+      Set<Integer> parts = new HashSet<>(Lists.map(indexes, IndexDescriptor::id));
+      checks.forEach(check -> parts.add(check.id()));
+      foreignKeys.forEach(key -> parts.add(key.id()));
+      triggers.forEach(trigger -> parts.add(trigger.id()));
+      partition = partition.retaining(parts);
+    }
   }
 
   /// A table without any index or constraint.
@@ -85,7 +102,9 @@ public record TableDescriptor(
         null,
         List.of(),
         RowSecurity.NONE,
-        Map.of());
+        Map.of(),
+        null,
+        null);
   }
 
   private static Map<Integer, String> ofThose(
@@ -207,7 +226,9 @@ public record TableDescriptor(
               column.hidden()));
     }
     List<Integer> key =
-        hasPrimaryKey() ? primary().columns().stream().map(this::ordinal).toList() : List.of();
+        hasPrimaryKey() && primary().isPublic()
+            ? primary().columns().stream().map(this::ordinal).toList()
+            : List.of();
     RelationDescriptor.Kind kind =
         materialized == null
             ? RelationDescriptor.Kind.TABLE
@@ -265,6 +286,7 @@ public record TableDescriptor(
         checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
     draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
     draft.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
+    draft.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
     return draft.done();
   }
 
@@ -321,6 +343,43 @@ public record TableDescriptor(
     return draft.done();
   }
 
+  public boolean partitioned() {
+    return partitionKey != null;
+  }
+
+  /// Returns the id of the table that it is a partition of; 0 for none.
+  public int parent() {
+    return partition == null ? 0 : partition.parent();
+  }
+
+  public boolean defaultPartition() {
+    return partition != null && partition.bound().equals(PartitionBound.DEFAULT);
+  }
+
+  /// Returns the id of the parent's index, constraint or trigger that one of its own is inherited
+  /// from; 0 for none.
+  public int inheritedFrom(int own) {
+    return partition == null ? 0 : partition.inherited().getOrDefault(own, 0);
+  }
+
+  public TableDescriptor inheriting(int own, int ofParent) {
+    return withPartition(Objects.requireNonNull(partition).inheriting(own, ofParent));
+  }
+
+  public TableDescriptor withPartition(@Nullable Partition link) {
+    Draft draft = new Draft(this);
+    draft.partition = link;
+    return draft.done();
+  }
+
+  /// Returns a new table as a partitioned one.
+  public TableDescriptor partitionedBy(PartitionKey key) {
+    Draft draft = new Draft(this);
+    draft.partitionKey = key;
+    draft.columns = Stream.concat(columns.stream(), PartitionKey.systemColumns().stream()).toList();
+    return draft.done();
+  }
+
   /// Returns the table as a materialized view.
   public TableDescriptor materializing(Materialized view) {
     Draft draft = new Draft(this);
@@ -368,6 +427,8 @@ public record TableDescriptor(
     private List<TriggerDescriptor> triggers;
     private RowSecurity security;
     private Map<Integer, String> constraintComments;
+    private @Nullable PartitionKey partitionKey;
+    private @Nullable Partition partition;
 
     Draft(TableDescriptor from) {
       id = from.id;
@@ -386,6 +447,8 @@ public record TableDescriptor(
       triggers = from.triggers;
       security = from.security;
       constraintComments = from.constraintComments;
+      partitionKey = from.partitionKey;
+      partition = from.partition;
     }
 
     TableDescriptor done() {
@@ -405,7 +468,9 @@ public record TableDescriptor(
           materialized,
           triggers,
           security,
-          constraintComments);
+          constraintComments,
+          partitionKey,
+          partition);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
@@ -103,5 +104,28 @@ public record TriggerDescriptor(
   /// Returns when it is called, as statements say it.
   public String timing(Relation of) {
     return of instanceof ViewDescriptor ? "INSTEAD OF" : before ? "BEFORE" : "AFTER";
+  }
+
+  /// Returns a trigger like it for another table.
+  ///
+  /// @param ids maps column ids to that table's
+  public TriggerDescriptor copy(int newId, IntUnaryOperator ids) {
+    return new TriggerDescriptor(
+        newId,
+        name,
+        function,
+        before,
+        eachRow,
+        events,
+        Lists.map(columns, ids::applyAsInt),
+        condition,
+        arguments,
+        enabled,
+        null,
+        constraint,
+        deferrable,
+        initiallyDeferred,
+        oldTable,
+        newTable);
   }
 }

@@ -143,11 +143,13 @@ final class AnalyzeRunner {
         continue;
       }
       TableDescriptor table = Schema.stored(view, relation.name());
-      wanted.put(
-          table,
-          relation.columns().isEmpty()
-              ? visible(table)
-              : named(table, relation.columns(), relation.name()));
+      for (TableDescriptor each : view.snapshot().partitions().subtree(table)) {
+        wanted.put(
+            each,
+            relation.columns().isEmpty()
+                ? visible(each)
+                : named(each, relation.columns(), relation.name()));
+      }
     }
     return wanted;
   }

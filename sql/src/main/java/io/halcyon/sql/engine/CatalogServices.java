@@ -21,6 +21,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.CatalogInquiries;
 import io.halcyon.sql.system.DescribingServices;
 import io.halcyon.sql.system.InstalledExtensions;
+import io.halcyon.sql.system.PartitionTexts;
 import io.halcyon.sql.system.PgTriggers;
 import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemRowType;
@@ -219,6 +220,16 @@ abstract class CatalogServices implements DescribingServices {
   @Override
   public @Nullable Boolean indexProperty(long oid, int part, String property) {
     return SystemTexts.indexProperty(oid, part, property, view().snapshot());
+  }
+
+  @Override
+  public @Nullable String partitionKey(long oid, SessionContext reader) {
+    return new PartitionTexts(view().snapshot(), reader).key(oid);
+  }
+
+  @Override
+  public @Nullable String partitionConstraint(long oid, SessionContext reader) {
+    return new PartitionTexts(view().snapshot(), reader).constraint(oid);
   }
 
   @Override

@@ -108,11 +108,17 @@ final class ChangeRunner {
     if (upsert != null) {
       upsert.begin();
     }
+    PartitionedUpsert routed =
+        upsert != null && table.partitioned()
+            ? new PartitionedUpsert(transaction, insert, context)
+            : null;
     Consumer<Batch> write =
         rows -> {
           if (upsert == null) {
             PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
             done(insert, withVersions(triggers().insert(table, rows, admission)));
+          } else if (routed != null) {
+            routed.insert(rows, changed -> done(insert, changed));
           } else {
             upsert.insert(rows, changed -> done(insert, changed));
           }
@@ -171,6 +177,7 @@ final class ChangeRunner {
             : change.source().columns().size() == table.columns().size() + 1;
     if (writesEach
         && !table.temporary()
+        && !table.partitioned()
         && !Lists.any(table.triggers(), each -> each.before() && each.eachRow())) {
       long entries =
           change instanceof BoundChange.Update

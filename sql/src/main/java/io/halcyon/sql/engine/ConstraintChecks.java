@@ -97,7 +97,11 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
         any = true;
         fixed |= !each.deferrable();
         if (each.deferrable()) {
-          found.add(each.id());
+          catalog
+              .partitions()
+              .subtree(table)
+              .forEach(member ->
+                  found.add(catalog.partitions().counterpart(member, table.id(), each.id())));
         }
       }
       boolean other = table.checks().stream().anyMatch(check -> check.name().equals(name));

@@ -25,6 +25,7 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.Deferrals;
+import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowVersions;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
@@ -82,7 +83,13 @@ final class EngineTransaction implements DdlTransaction {
     this.gates = new OwnGates(engine, storage::locking);
     this.confirmation = new Confirmation(storage, this::adopt);
     this.layouts = committed;
-    this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
+    this.tables =
+        new StoredTables(
+            storage,
+            this::used,
+            new PartitionRouter(this::snapshot, this::layout),
+            engine.statistics(),
+            this::mayLock);
     this.tables.searchAside(this::aside);
   }
 
@@ -276,7 +283,15 @@ final class EngineTransaction implements DdlTransaction {
   /// @param onlyWriters whether their readers may go on
   /// @param meanwhile is run before each try to keep them away
   void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Runnable meanwhile) {
-    List<Integer> shared = Lists.filter(ids, id -> isShared(committed.snapshot(), id));
+    CatalogSnapshot seen = committed.snapshot();
+    // Statements reach a partition through its ancestors, and lock only the table that they name.
+    List<Integer> shared =
+        ids.stream()
+            .filter(id -> isShared(seen, id))
+            .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
+            .map(TableDescriptor::id)
+            .distinct()
+            .toList();
     List<Integer> wanted = onlyWriters ? writeGates(shared) : shared;
     if (!wanted.isEmpty() && !gates.hasClosed(wanted)) {
       closeGates(wanted, storage.hasLocked(), meanwhile);

@@ -142,12 +142,12 @@ record InsertSeries(
     all.addAll(rows.getFirst());
     boolean apart =
         VolatileCalls.in(all).areIndependent()
-            && table.triggers().isEmpty()
+            && statement.catalog().partitions().withTriggers(table).isEmpty()
             && UserCalls.in(all).isEmpty()
             && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
             && !Lists.any(shared, each -> BoundTrees.has(each, BoundExpression.Parameter.class))
             // A row could refer to a later one.
-            && !Lists.any(table.foreignKeys(), key -> key.table() == table.id())
+            && !statement.catalog().partitions().refersToItself(table)
             && (insert.conflict() == null || upsertsInAnyOrder(insert, insert.conflict(), table));
     return apart ? insert : null;
   }
@@ -156,7 +156,7 @@ record InsertSeries(
   /// another. Nor could it be told which runs have returned a row.
   private static boolean upsertsInAnyOrder(
       BoundChange.Insert insert, BoundChange.Conflict conflict, TableDescriptor table) {
-    if (insert.returning().given()) {
+    if (insert.returning().given() || table.partitioned()) {
       return false;
     }
     if (conflict.update() == null) {

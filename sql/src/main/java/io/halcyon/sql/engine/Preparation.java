@@ -191,11 +191,14 @@ final class Preparation {
               (Query) Parser.parse("TABLE " + name).getFirst(), guard.withoutPolicies(), context);
     }
     guard.require(List.of());
-    List<Integer> closed = exclusive ? Lists.map(lock.tables(), this::lockable) : List.of();
+    List<Integer> closed =
+        exclusive
+            ? lock.tables().stream().flatMap(each -> lockable(each).stream()).toList()
+            : List.of();
     return withoutRows(lock, List.of(), new PreparedStatement.OfLock(closed));
   }
 
-  private int lockable(TableRef.Relation named) {
+  private List<Integer> lockable(TableRef.Relation named) {
     if (!(within.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
       throw SqlError.unsupported("LOCK of anything but a table in an exclusive mode", named.at());
     }
@@ -203,7 +206,9 @@ final class Preparation {
     if (!user.may(Privilege.DELETE, table.id()) && !user.may(Privilege.TRUNCATE, table.id())) {
       user.require(Privilege.UPDATE, table.id());
     }
-    return table.id();
+    return named.only()
+        ? List.of(table.id())
+        : Lists.map(within.snapshot().partitions().subtree(table), TableDescriptor::id);
   }
 
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {

@@ -44,6 +44,7 @@ final class Presumptions {
     }
     TableDescriptor table = statement.catalog().table((int) change.target().relation().id());
     if (!table.triggers().isEmpty()
+        || table.partitioned()
         || (change instanceof BoundChange.Insert insert
             && (insert.conflict() != null
                 || Lists.any(table.indexes(), Presumptions::computesKeys)))) {

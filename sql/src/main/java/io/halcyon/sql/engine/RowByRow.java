@@ -120,7 +120,7 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
         && !VolatileCalls.in(insert.source()).isEmpty()
         && insert.conflict() == null
         && catalog.find((int) insert.target().relation().id()) instanceof TableDescriptor table
-        && table.triggers().isEmpty()
+        && catalog.partitions().withTriggers(table).isEmpty()
         && !OwnRows.areSourceOf(insert)
         && UserCalls.in(insert.source()).isEmpty()
         && !catalog.routines().mayWrite(UserCalls.in(insert.computed()));

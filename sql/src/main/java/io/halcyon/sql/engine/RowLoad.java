@@ -104,7 +104,8 @@ public final class RowLoad implements AutoCloseable {
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
-    if (Lists.any(table.triggers(), TriggerDescriptor::enabled)
+    if (table.partitioned()
+        || Lists.any(table.triggers(), TriggerDescriptor::enabled)
         || Lists.any(table.indexes(), transaction.changes().deferrals()::deferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
@@ -224,6 +225,7 @@ public final class RowLoad implements AutoCloseable {
     TableDescriptor now = transaction.snapshot().table(table);
     switch (purpose) {
       case INSERT, REPLACE -> {
+        transaction.tables().router().requireAccepted(now, rows, context);
         to.insert(rows);
         checkForeignKeys(now, rows);
         transaction.changes().loaded(now, rows.size());

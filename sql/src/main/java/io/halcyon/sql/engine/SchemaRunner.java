@@ -121,6 +121,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
     RowWork work = changed.work();
     if (work == null) {
       keepOthersAway(subject(before, session), () -> {});
+      together(changed.several(), session);
     } else {
       if (pass != null) {
         pass.conclude(transaction, work);
@@ -129,15 +130,32 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
       } else {
         within(work, session);
       }
-      if (work.rewrite() != null) {
-        StorageNumbers.drop(transaction.storage(), work.before().table());
-      }
-      if (!work.last().isEmpty() || !work.exclusions().isEmpty()) {
-        TableDescriptor stored = transaction.snapshot().table(work.after().id());
-        engine.worker(work, stored, session).requireLast(transaction.storage());
-      }
+      conclude(work, session);
     }
     Audit.changed(Acting.of(session).described(), changed.tag(), before, transaction.snapshot());
+  }
+
+  private void conclude(RowWork work, SessionContext session) {
+    if (work.rewrite() != null) {
+      StorageNumbers.drop(transaction.storage(), work.before().table());
+    }
+    if (!work.last().isEmpty() || !work.exclusions().isEmpty()) {
+      TableDescriptor stored = transaction.snapshot().table(work.after().id());
+      engine.worker(work, stored, session).requireLast(transaction.storage());
+    }
+  }
+
+  /// Does the work of several tables in the transaction. Foreign keys may lead from one to another,
+  /// so they are checked when all rows are in place.
+  private void together(List<RowWork> works, SessionContext session) {
+    keepOthersAway(works.stream().flatMap(work -> work.tables().stream()).toList(), () -> {});
+    works.forEach(work -> within(current(work), session));
+    works.forEach(work -> conclude(current(work), session));
+  }
+
+  /// A bulk load gives its table another storage number.
+  private RowWork current(RowWork work) {
+    return new RowWork(work.before(), transaction.snapshot(), work.rewrite());
   }
 
   /// What a block goes on to do with a table that it has altered must not lose to its writers.

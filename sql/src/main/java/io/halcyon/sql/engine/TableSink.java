@@ -21,7 +21,9 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.Generated;
+import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowConditions;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
@@ -45,7 +47,7 @@ final class TableSink implements RowSink {
   private final @Nullable RowLoad load;
   private final boolean rowByRow;
   private final boolean defaultsInTurn;
-  private final FailingRow failing = new FailingRow(this::check);
+
   private long count;
 
   private TableSink(
@@ -163,20 +165,39 @@ final class TableSink implements RowSink {
 
   private void insert(Batch rows, IntFunction<String> places) {
     if (load != null) {
-      Batch whole = locating(rows, places, () -> Generated.fill(layout, rows, context));
-      load.add(whole, error -> failing.locate(error, whole, places));
+      Batch whole =
+          locating(layout.table(), rows, places, () -> Generated.fill(layout, rows, context));
+      load.add(whole, error -> failing(layout.table()).locate(error, whole, places));
       count += rows.size();
       return;
     }
+    if (!layout.table().partitioned()) {
+      write(layout.table(), rows, places);
+      return;
+    }
+    PartitionRouter router = transaction.tables().router();
+    for (PartitionRouter.Slice slice :
+        locating(
+            layout.table(),
+            rows,
+            places,
+            () -> router.route(layout.table(), rows, false, context))) {
+      write(
+          slice.leaf(),
+          router.newRows(slice, rows, context),
+          row -> places.apply(slice.places()[row]));
+    }
+  }
+
+  private void write(TableDescriptor table, Batch rows, IntFunction<String> places) {
     int first = 0;
-    for (Batch portion : transaction.changes().triggered().portions(layout.table(), rows)) {
-      write(portion, from(first, places));
+    for (Batch portion : transaction.changes().triggered().portions(table, rows)) {
+      writePortion(table, portion, from(first, places));
       first += portion.size();
     }
   }
 
-  private void write(Batch rows, IntFunction<String> places) {
-    TableDescriptor table = layout.table();
+  private void writePortion(TableDescriptor table, Batch rows, IntFunction<String> places) {
     Triggers triggers = transaction.changes().triggered();
     // A trigger may refuse or drop a row, which the place of each must survive.
     int step =
@@ -185,7 +206,8 @@ final class TableSink implements RowSink {
     IntStream.Builder origins = IntStream.builder();
     for (int first = 0; first < rows.size(); first += step) {
       Batch part = step == rows.size() ? rows : rows.between(first, first + step);
-      Batch proposed = locating(part, from(first, places), () -> triggers.proposed(table, part));
+      Batch proposed =
+          locating(table, part, from(first, places), () -> triggers.proposed(table, part));
       kept.add(proposed);
       IntStream.range(first, first + proposed.size()).forEach(origins);
     }
@@ -193,25 +215,36 @@ final class TableSink implements RowSink {
     int[] origin = origins.build().toArray();
     count +=
         locating(
+            table,
             all,
             row -> places.apply(origin[row]),
             () -> {
               triggers.add(table, all);
+              if (layout.table().partitioned()) {
+                triggers.capture(
+                    layout.table(),
+                    Event.INSERT,
+                    null,
+                    new ColumnMapping(layout.table(), table).toTable(all));
+              }
               return all.size();
             });
   }
 
-  private <T> T locating(Batch rows, IntFunction<String> places, Supplier<T> work) {
+  private <T> T locating(
+      TableDescriptor table, Batch rows, IntFunction<String> places, Supplier<T> work) {
     try {
       return work.get();
     } catch (SqlError e) {
-      throw failing.locate(e, rows, places);
+      throw failing(table).locate(e, rows, places);
     }
   }
 
-  private void check(Batch row) {
-    String schema = transaction.snapshot().schemaName(layout.table().schema());
-    RowConditions.all(layout, schema, context).require(Generated.fill(layout, row, context));
+  private FailingRow failing(TableDescriptor table) {
+    TableLayout own = transaction.layout(table.id());
+    String schema = transaction.snapshot().schemaName(table.schema());
+    return new FailingRow(
+        row -> RowConditions.all(own, schema, context).require(Generated.fill(own, row, context)));
   }
 
   private Batch withDefaults(Batch rows) {

@@ -26,6 +26,7 @@ final class UpdateSeries {
     boolean plain =
         beside.isEmpty()
             && !change.target().isView()
+            && !change.target().relation().partitioned()
             && statement.catalog().table((int) change.target().relation().id()).triggers().isEmpty()
             && VolatileCalls.in(change.source()).and(change.computed()).areIndependent();
     return plain ? change : null;

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class Upsert {
   private final List<IndexDescriptor> arbiters;
   private final List<IndexDescriptor> exclusions;
   private final SpillingMap seen;
+  private BiConsumer<@Nullable Batch, Batch> listener = (_, _) -> {};
 
   Upsert(
       EngineTransaction transaction,
@@ -73,7 +75,8 @@ final class Upsert {
 
   private List<IndexDescriptor> arbiters(BoundChange.Conflict conflict) {
     List<IndexDescriptor> all =
-        Lists.filter(table.indexes(), index -> index.unique() || index.excludes());
+        Lists.filter(
+            table.indexes(), index -> index.isPublic() && (index.unique() || index.excludes()));
     if (conflict.constraint() != null) {
       List<IndexDescriptor> named =
           all.stream().filter(index -> index.name().equals(conflict.constraint())).toList();
@@ -104,6 +107,11 @@ final class Upsert {
           conflict.at());
     }
     return found;
+  }
+
+  /// @param changes is given rows as they were, or null for new ones, and as they are
+  void onChange(BiConsumer<@Nullable Batch, Batch> changes) {
+    listener = changes;
   }
 
   /// The statement begins.
@@ -154,6 +162,7 @@ final class Upsert {
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
       triggers().add(table, fresh);
+      listener.accept(null, fresh);
     }
     int[] met = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
     Batch all = transaction.changes().withVersions(fresh, false);
@@ -291,12 +300,21 @@ final class Upsert {
                 before,
                 new Batch(both.size(), columns),
                 assignments.keySet(),
-                new PolicyChecks(checks.updated(), context));
+                this::admitUpdated);
+    listener.accept(done.of(before), done.rows());
     int[] changed = done.places();
     IntStream left =
         changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
     return new Updated(
         transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
+  }
+
+  private void admitUpdated(Batch rows) {
+    if (!transaction.tables().router().rejected(table, rows, context).isEmpty()) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "invalid ON UPDATE specification")
+          .withDetail("ON CONFLICT DO UPDATE cannot move a row to another partition.");
+    }
+    new PolicyChecks(checks.updated(), context).accept(rows);
   }
 
   private CompiledExpression compiled(BoundExpression expression, int width) {

@@ -36,6 +36,7 @@ public final class Kernels {
     JsonPathFunctions.define(TABLE);
     ToCharFunctions.define(TABLE);
     SessionFunctions.define(TABLE);
+    PartitionFunctions.define(TABLE);
     CatalogFunctions.define(TABLE);
     EnumFunctions.define(TABLE);
     AdvisoryLockFunctions.define(TABLE);

@@ -25,8 +25,7 @@ final class SessionFunctions {
   private SessionFunctions() {}
 
   static void define(KernelTable table) {
-    // No table has partitions.
-    table.rows("pg_partition_ancestors", (_, _) -> List.of());
+
     table.any("current_database", (_, session) -> session.database());
     table.any("current_user", (_, session) -> session.user());
     table.any("session_user", (_, session) -> Acting.of(session).sessionUser());
@@ -103,12 +102,8 @@ final class SessionFunctions {
             Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
-    // There are no objects of these kinds.
-    for (String definition :
-        List.of(
-            "pg_get_partkeydef",
-            "pg_get_partition_constraintdef",
-            "pg_get_statisticsobjdef",
+// There are no objects of these kinds.
+for (String definition : List.of(            "pg_get_statisticsobjdef",
             "pg_get_statisticsobjdef_columns",
             "pg_get_statisticsobjdef_expressions")) {
       table.any(definition, (_, _) -> null);

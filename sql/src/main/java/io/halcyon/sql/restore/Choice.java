@@ -29,6 +29,7 @@ import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,11 +59,23 @@ final class Choice {
     this.saved = saved;
     this.target = target;
     known.put(saved.database().id(), target.database().id());
-    List<TableDescriptor> tables = names.stream().map(this::find).toList();
+    List<TableDescriptor> tables = withPartitions(names);
     tables.forEach(table -> taken.put(table.id(), table));
     tables.forEach(this::takeAlong);
     tables.forEach(table -> known.putAll(new PolicyNeeds(saved, target).of(table, taken.keySet())));
     tables.forEach(table -> taken.put(table.id(), referring(table)));
+  }
+
+  /// A partitioned table brings its partitions. A partition without its parent is restored
+  /// detached.
+  private List<TableDescriptor> withPartitions(List<String> names) {
+    Map<Integer, TableDescriptor> tables = new LinkedHashMap<>();
+    for (String name : names) {
+      saved.partitions().subtree(find(name)).forEach(table -> tables.put(table.id(), table));
+    }
+    return tables.values().stream()
+        .map(table -> tables.containsKey(table.parent()) ? table : table.withPartition(null))
+        .toList();
   }
 
   private TableDescriptor find(String name) {

@@ -132,7 +132,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList(),
         old.security().changing(policy -> policy.renumbered(this::id)),
         old.constraintComments().entrySet().stream()
-            .collect(Collectors.toMap(each -> id(each.getKey()), Map.Entry::getValue)));
+            .collect(Collectors.toMap(each -> id(each.getKey()), Map.Entry::getValue)),
+        old.partitionKey() == null ? null : old.partitionKey().renumbered(this::id),
+        old.partition() == null ? null : old.partition().renumbered(this::id));
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -42,6 +42,28 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
     columns.add(made.column());
     TableDescriptor changed =
         maker.settled(table.withColumns(columns, id + 1), column -> column.id() == id);
+    fill(changed, id);
+    for (TableDescriptor partition : schema.snapshot().partitions().descendants(table)) {
+      new ColumnAdder(schema, partition).inherit(changed.columnById(id));
+    }
+    return made.constraints();
+  }
+
+  private void inherit(ColumnDescriptor column) {
+    if (column.identity()) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "cannot add an identity column to a table that has partitions");
+    }
+    int id = table.nextColumn();
+    fill(
+        table.withColumns(
+            PartitionInheritance.appended(table.columns(), column.inherited(id)), id + 1),
+        id);
+  }
+
+  /// Puts the table with a new column, and decides what the rows that are there get.
+  private void fill(TableDescriptor changed, int id) {
     ColumnDescriptor column = changed.columnById(id);
     BoundExpression value = value(changed, column);
     RowPlan plan = schema.rowsOf(table);
@@ -59,7 +81,6 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
       String missing = constant == null ? null : Texts.write(column.sqlType(), constant);
       schema.put(changed.changing(id, known -> known.withMissing(missing)));
     }
-    return made.constraints();
   }
 
   private EvaluationContext context() {

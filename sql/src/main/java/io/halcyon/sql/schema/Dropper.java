@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -15,6 +16,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -45,7 +47,11 @@ final class Dropper {
       return new TypeEditor(schema).drop(drop);
     }
     // A name that came again would mean what is next on the search path.
-    for (ObjectRef object : drop.objects().stream().distinct().toList()) {
+    for (ObjectRef object :
+        drop.objects().stream()
+            .distinct()
+            .sorted(Comparator.comparingInt(each -> -depth(each)))
+            .toList()) {
       if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
         throw SqlError.unsupported("DROP " + drop.kind().words(), drop.at());
       }
@@ -57,6 +63,14 @@ final class Dropper {
       }
     }
     return "DROP " + drop.kind().words();
+  }
+
+  /// Partitions are dropped before their parents, which would take them along.
+  private int depth(ObjectRef object) {
+    return object instanceof ObjectRef.Named(_, _, QualifiedName name)
+            && schema.view().find(name.parts()) instanceof TableDescriptor table
+        ? schema.snapshot().partitions().ancestors(table).size()
+        : 0;
   }
 
   /// `DROP OWNED`: relations first, then the types of their columns, then the schemas of both.
@@ -128,6 +142,13 @@ final class Dropper {
         if (also != null) {
           together.add(also.id());
         }
+        if (also instanceof TableDescriptor table) {
+          schema
+              .snapshot()
+              .partitions()
+              .descendants(table)
+              .forEach(each -> together.add(each.id()));
+        }
       }
     }
     schema
@@ -139,6 +160,30 @@ final class Dropper {
   ///
   /// @param together relations that are removed in the same statement
   void remove(Relation relation, boolean cascade, Set<Integer> together) {
+    if (!(relation instanceof TableDescriptor table)
+        || (!table.partitioned() && table.partition() == null)) {
+      removeOne(relation, cascade, together);
+      return;
+    }
+    PartitionTrees trees = schema.snapshot().partitions();
+    List<TableDescriptor> subtree = trees.subtree(table);
+    Set<Integer> all = new HashSet<>(together);
+    subtree.forEach(each -> all.add(each.id()));
+    List<String> dependents = new ArrayList<>();
+    for (TableDescriptor ancestor :
+        Lists.filter(trees.ancestors(table), each -> !all.contains(each.id()))) {
+      for (TableDescriptor child :
+          Lists.filter(
+              schema.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
+        referring(
+            child, key -> key.table() == ancestor.id(), table.described(), cascade, dependents);
+      }
+    }
+    requireNone(dependents, table.described());
+    subtree.reversed().forEach(each -> removeOne(each, cascade, all));
+  }
+
+  private void removeOne(Relation relation, boolean cascade, Set<Integer> together) {
     List<String> dependents = cascade ? new ArrayList<>() : viewsOf(relation, together);
     dependents.addAll(
         new FunctionEditor(schema)
@@ -414,12 +459,16 @@ final class Dropper {
     List<TableDescriptor> tables = new ArrayList<>();
     for (TableRef.Relation relation : truncate.tables()) {
       TableDescriptor table = schema.table(relation.name());
-      if (chosen.add(table.id())) {
-        tables.add(table);
+      if (relation.only() && table.partitioned()) {
+        throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot truncate only a partitioned table");
       }
+      choose(table, chosen, tables);
     }
     for (int i = 0; i < tables.size(); i++) {
-      for (TableDescriptor child : schema.snapshot().referring(tables.get(i).id())) {
+      for (TableDescriptor child :
+          schema.snapshot().partitions().withAncestors(tables.get(i)).stream()
+              .flatMap(each -> schema.snapshot().referring(each.id()).stream())
+              .toList()) {
         if (chosen.contains(child.id())) {
           continue;
         }
@@ -434,20 +483,30 @@ final class Dropper {
                       .formatted(child.name()));
         }
         schema.remark("truncate cascades to table \"%s\"".formatted(child.name()));
-        chosen.add(child.id());
-        tables.add(child);
+        choose(child, chosen, tables);
       }
     }
-    tables.forEach(table -> schema.authority().requireOn(Privilege.TRUNCATE, table.id()));
+    // The privilege on a partitioned table covers its partitions.
+    Lists.filter(tables, table -> !chosen.contains(table.parent()))
+        .forEach(table -> schema.authority().requireOn(Privilege.TRUNCATE, table.id()));
     tables.forEach(schema.transaction().changes().triggered()::truncating);
     for (TableDescriptor table : tables) {
       if (truncate.restartIdentity()) {
         restartSequences(table);
       }
-      schema.transaction().edit().put(table.stored(schema.newNumber(table)).next());
+      schema
+          .consequences()
+          .of(
+              _ -> {},
+              () -> schema.transaction().edit().put(table.stored(schema.newNumber(table)).next()));
       StorageNumbers.drop(schema.transaction().storage(), table);
     }
     return "TRUNCATE TABLE";
+  }
+
+  private void choose(TableDescriptor table, Set<Integer> chosen, List<TableDescriptor> tables) {
+    tables.addAll(
+        Lists.filter(schema.snapshot().partitions().subtree(table), each -> chosen.add(each.id())));
   }
 
   private void restartSequences(TableDescriptor table) {

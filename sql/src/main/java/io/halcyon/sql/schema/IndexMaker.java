@@ -40,6 +40,11 @@ final class IndexMaker {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
     }
+    if (create.concurrently() && schema.stored(create.table().name()).partitioned()) {
+      throw SqlError.unsupported("CREATE INDEX CONCURRENTLY on a partitioned table")
+          .withHint(
+              "Create it ON ONLY the table, then index each partition and attach those indexes.");
+    }
     var _ = schema.rowsOf(schema.stored(create.table().name()));
     return add(create);
   }
@@ -80,7 +85,7 @@ final class IndexMaker {
                   reindex.name().last(),
                   reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
     }
-    RowPlan plan = schema.rowsOf(table);
+schema.snapshot().partitions().descendants(table).forEach(each -> schema.rowsOf(each).rewrite());    RowPlan plan = schema.rowsOf(table);
     table.indexes().stream()
         .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
         .findAny()

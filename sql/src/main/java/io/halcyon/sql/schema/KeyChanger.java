@@ -26,12 +26,14 @@ final class KeyChanger {
   }
 
   /// `ADD PRIMARY KEY`.
-  void add(TableDescriptor table, Constraint constraint, Constraint.Key key) {
+  void add(TableDescriptor table, Constraint constraint, List<String> distributeBy) {
+    Constraint.Key key = (Constraint.Key) constraint.body();
     requireNoKey(table, constraint);
     key.columns().forEach(name -> TableAlterer.required(table, name));
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
     columns.remove(table.ordinal(table.primary().columns().getFirst()));
-    schema.put(keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint)));
+    schema.put(
+        keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint), distributeBy));
     schema.rowsOf(table).rewrite();
   }
 
@@ -47,13 +49,8 @@ final class KeyChanger {
   /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
     // A statement writes the rows of one table anew, and a type's columns may be in several.
-    if (schema.rowsOf(table).before().id() != table.id()) {
-      throw SqlError.unsupported(
-              "to drop the primary key of \"%s\" with columns of other tables"
-                  .formatted(table.name()))
-          .withHint("Drop that key first.");
-    }
-    TableDescriptor made = keyed(table, List.of());
+    var _ = schema.rowsOf(table);
+    TableDescriptor made = keyed(table, List.of(), List.of());
     schema.put(made);
     int hidden = made.primary().columns().getFirst();
     BoundExpression value =
@@ -65,11 +62,12 @@ final class KeyChanger {
   /// Returns a table that has another primary index.
   ///
   /// @param key its constraint; none for a hidden key
-  private TableDescriptor keyed(TableDescriptor table, List<Constraint> key) {
+  private TableDescriptor keyed(
+      TableDescriptor table, List<Constraint> key, List<String> distributeBy) {
     List<IndexDescriptor> others = table.indexes().subList(1, table.indexes().size());
     ConstraintMaker maker =
         new ConstraintMaker(schema, table.withIndexes(others, table.nextIndex()));
-    maker.primaryKey(key, List.of());
+    maker.primaryKey(key, distributeBy);
     TableDescriptor made = maker.table();
     List<IndexDescriptor> placed = new ArrayList<>(List.of(made.primary()));
     others.forEach(index -> placed.add(IndexMaker.placed(made, index)));
@@ -110,7 +108,7 @@ final class KeyChanger {
     add(
         schema.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
-        spelled);
+        List.of());
   }
 
   private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {

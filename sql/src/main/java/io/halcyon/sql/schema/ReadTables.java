@@ -44,6 +44,15 @@ public final class ReadTables {
     switch (statement) {
       case TableStatement.CreateIndex create ->
           read.table(create.table().name(), user::requireOwner);
+      case TableStatement.CreateTable create when create.partitionOf() != null ->
+          read.parent(create.partitionOf().parent());
+      case TableStatement.AlterTable alter
+          when alter.actions().getFirst() instanceof AlterAction.AttachPartition attach ->
+          read.attached(alter.name(), attach);
+      case TableStatement.AlterTable alter
+          when alter.actions().getFirst() instanceof AlterAction.Simple simple
+              && simple.action().equals("DETACH PARTITION") ->
+          read.parent(alter.name());
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
           read.altered(alter);
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
@@ -87,6 +96,33 @@ public final class ReadTables {
   private void table(QualifiedName name, IntConsumer allowed) {
     if (view.find(name.parts()) instanceof TableDescriptor table) {
       allowed.accept(table.id());
+      addSubtree(table);
+    }
+  }
+
+  private void addSubtree(TableDescriptor table) {
+    view.snapshot().partitions().subtree(table).forEach(each -> ids.add(each.id()));
+  }
+
+  /// A table that gains or loses a partition. Of the others only the default partition is affected.
+  private void parent(QualifiedName name) {
+    if (view.find(name.parts()) instanceof TableDescriptor table && table.partitioned()) {
+      user.requireOwner(table.id());
+      ids.add(table.id());
+      Stream.ofNullable(view.snapshot().partitions().scheme(table).defaultPartition())
+          .forEach(this::addSubtree);
+    }
+  }
+
+  private void attached(QualifiedName parent, AlterAction.AttachPartition attach) {
+    if (attach.bound() != null) {
+      parent(parent);
+      table(attach.partition(), user::requireOwner);
+      return;
+    }
+    TableDescriptor table = view.tableOfIndex(attach.partition().parts());
+    if (table != null) {
+      user.requireOwner(table.id());
       ids.add(table.id());
     }
   }

@@ -143,6 +143,11 @@ final class Renamer {
       Relation relation, ObjectStatement.Part part, ObjectStatement.Rename rename) {
     if (part.kind() == ObjectKind.COLUMN) {
       renameColumn(relation, part.name(), rename.newName());
+      if (relation instanceof TableDescriptor table) {
+        for (TableDescriptor each : schema.snapshot().partitions().descendants(table)) {
+          renameColumn(schema.snapshot().table(each.id()), part.name(), rename.newName());
+        }
+      }
     } else if (part.kind() == ObjectKind.CONSTRAINT && relation instanceof TableDescriptor table) {
       put(renamedConstraint(table, part.name(), rename.newName()));
     } else {

@@ -38,7 +38,9 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.RowWork;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ public final class Schema {
   private final IntSupplier positions;
   private final List<String> cascaded = new ArrayList<>();
   private final Consequences consequences = new Consequences(this);
-  private @Nullable RowPlan plan;
+  private final Map<Integer, RowPlan> plans = new LinkedHashMap<>();
   // Whose the new objects are to be, if the statement says so.
   private @Nullable RoleDescriptor maker;
 
@@ -150,19 +152,17 @@ public final class Schema {
   }
 
   /// Returns what the statement wants of a table's rows. The first call comes before the table is
-  /// changed; a statement is about one.
+  /// changed.
   RowPlan rowsOf(TableDescriptor table) {
-    if (plan == null) {
-      plan = new RowPlan(transaction.layout(table.id()));
-    }
-    return plan;
+    return plans.computeIfAbsent(table.id(), id -> new RowPlan(transaction.layout(id)));
   }
 
   /// What a statement has come to in the catalog.
   ///
   /// @param tag of its command
   /// @param work what is still to be done with rows before that may be committed; null for nothing
-  public record Changed(String tag, @Nullable RowWork work) {}
+  /// @param several in place of `work`, if the statement is about more tables than one
+  public record Changed(String tag, @Nullable RowWork work, List<RowWork> several) {}
 
   /// Runs a statement.
   ///
@@ -220,9 +220,10 @@ public final class Schema {
                       .replaceAll("(?<!^)([A-Z])", " $1")
                       .toUpperCase(java.util.Locale.ROOT));
         };
-    if (plan != null) {
-      plan.settle(this);
-    }
+    PartitionInheritance.propagate(this, statement, before);
+    PartitionRules.requireSince(this, before);
+    plans.keySet().removeIf(id -> snapshot().find(id) == null);
+    plans.values().forEach(plan -> plan.settle(this));
     transaction.changes().deferrals().requireUnaffected(before, snapshot(), tag);
     tellCascades();
     settleRights(statement, before);
@@ -233,8 +234,14 @@ public final class Schema {
     Widths.requireSince(differences);
     UniqueNames.requireSince(before, snapshot(), differences);
     new Soundness(this).requireSince(before, differences);
-    RowWork work = plan == null ? null : plan.work(snapshot());
-    return new Changed(tag, work == null || work.isNone() ? null : work);
+    List<RowWork> works =
+        plans.values().stream()
+            .map(plan -> plan.work(snapshot()))
+            .filter(work -> !work.isNone())
+            .toList();
+    return plans.size() == 1 && works.size() == 1
+        ? new Changed(tag, works.getFirst(), List.of())
+        : new Changed(tag, null, works);
   }
 
   private void settleRights(Statement statement, CatalogSnapshot before) {

@@ -20,9 +20,11 @@ import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.system.SystemTables;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -50,14 +52,17 @@ final class TableAlterer {
 
   String alter(TableStatement.AlterTable alter) {
     String tag = "ALTER " + alter.kind().words();
-    if (new IndexHints(schema).accept(alter)) {
+    if (alter.actions().getFirst() instanceof AlterAction.AttachPartition attach
+        && attach.bound() == null) {
+      new PartitionIndexes(schema).attach(alter.name(), attach.partition());
+ return tag; }     if (new IndexHints(schema).accept(alter)) {
       return tag;
     }
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
       Skips.skip(Schema.missing(alter.name()), schema.session());
       return tag;
     }
-    Set<String> retyped = new HashSet<>();
+    Map<Integer, Set<String>> retyped = new HashMap<>();
     Pass.Agenda agenda = new Pass.Agenda(alter.actions());
     for (AlterAction action = agenda.next(); action != null; action = agenda.next()) {
       if (action instanceof AlterAction.SetOwner set) {
@@ -74,42 +79,63 @@ final class TableAlterer {
       }
       TableDescriptor table = schema.stored(alter.name());
       Materializer.requireAlterable(table, action);
-      var _ = schema.rowsOf(table);
-      switch (action) {
-        case AlterAction.AddColumn add ->
-            agenda.constrain(add, new ColumnAdder(schema, table).add(add));
-        case AlterAction.DropColumn drop ->
-            schema.consequences().ofChanging(table.id(), () -> dropColumn(table, drop));
-        case AlterAction.SetDefault set -> setDefault(table, set);
-        case AlterAction.SetType set -> setType(table, set, alter, retyped);
-        case AlterAction hint when StorageHints.isOne(hint) -> {
-          if (hint instanceof AlterAction.ColumnChange change) {
-            var _ = required(table, change.column());
-          }
-          new StorageHints(schema).take(hint);
-        }
-        case AlterAction.ColumnChange change -> change(table, change);
-        case AlterAction.AlterConstraint(_, String name, var said) ->
-            schema.put(deferring(table, name, said));
-        case AlterAction.AddConstraint(_, Constraint constraint) ->
-            addConstraint(table, constraint);
-        case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
-        case AlterAction.Simple(_, String what, QualifiedName name, _)
-            when what.equals("VALIDATE CONSTRAINT") ->
-            schema.put(validated(table, Objects.requireNonNull(name).last()));
-        case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
-            new TriggerSwitch(schema).turn(table, simple);
-        case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
-            new PolicyMaker(schema).turn(table, simple.action());
-        case AlterAction.AddIdentity add ->
-            schema.put(new Identities(schema).add(table, required(table, add.column()), add));
-        case AlterAction.AlterIdentity(_, String column, var changes) ->
-            schema.put(new Identities(schema).alter(table, required(table, column), changes));
-        default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
+      for (TableDescriptor each :
+          new PartitionRecursion(schema, table, alter.only()).targets(action)) {
+        take(
+            schema.snapshot().table(each.id()),
+            action,
+            alter,
+            agenda,
+            retyped.computeIfAbsent(each.id(), _ -> new HashSet<>()));
       }
-      schema.transaction().catalogChanged();
     }
     return tag;
+  }
+
+  private void take(
+      TableDescriptor table,
+      AlterAction action,
+      TableStatement.AlterTable alter,
+      Pass.Agenda agenda,
+      Set<String> retyped) {
+    var _ = schema.rowsOf(table);
+    switch (action) {
+      case AlterAction.AttachPartition(_, var name, var bound) ->
+          new PartitionMaker(schema, table)
+              .attach(schema.table(name), Objects.requireNonNull(bound));
+      case AlterAction.Simple simple when simple.action().equals("DETACH PARTITION") ->
+          new PartitionMaker(schema, table).detach(simple);
+      case AlterAction.AddColumn add ->
+          agenda.constrain(add, new ColumnAdder(schema, table).add(add));
+      case AlterAction.DropColumn drop ->
+          schema.consequences().ofChanging(table.id(), () -> dropColumn(table, drop));
+      case AlterAction.SetDefault set -> setDefault(table, set);
+      case AlterAction.SetType set -> setType(table, set, alter, retyped);
+      case AlterAction hint when StorageHints.isOne(hint) -> {
+        if (hint instanceof AlterAction.ColumnChange change) {
+          var _ = required(table, change.column());
+        }
+        new StorageHints(schema).take(hint);
+      }
+      case AlterAction.ColumnChange change -> change(table, change);
+      case AlterAction.AlterConstraint(_, String name, var said) ->
+          schema.put(deferring(table, name, said));
+      case AlterAction.AddConstraint(_, Constraint constraint) -> addConstraint(table, constraint);
+      case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
+      case AlterAction.Simple(_, String what, QualifiedName name, _)
+          when what.equals("VALIDATE CONSTRAINT") ->
+          schema.put(validated(table, Objects.requireNonNull(name).last()));
+      case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
+          new TriggerSwitch(schema).turn(table, simple);
+      case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
+          new PolicyMaker(schema).turn(table, simple.action());
+      case AlterAction.AddIdentity add ->
+          schema.put(new Identities(schema).add(table, required(table, add.column()), add));
+      case AlterAction.AlterIdentity(_, String column, var changes) ->
+          schema.put(new Identities(schema).alter(table, required(table, column), changes));
+      default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
+    }
+    schema.transaction().catalogChanged();
   }
 
   private static String words(AlterAction action) {
@@ -328,7 +354,7 @@ final class TableAlterer {
       case Constraint.Key key when key.index() != null ->
           new KeyChanger(schema).adopt(table, constraint, key);
       case Constraint.Key key when key.primary() ->
-          new KeyChanger(schema).add(table, constraint, key);
+          new KeyChanger(schema).add(table, constraint, List.of());
       case Constraint.Key _ -> {
         maker.addKey(constraint);
         schema.put(maker.table());

@@ -62,11 +62,21 @@ final class TableMaker {
     // Itself, its primary index, and some for sequences and constraints.
     schema.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
     int id = schema.newId();
-    List<ColumnDescriptor> columns = new ArrayList<>();
+    TableStatement.PartitionOf of = create.partitionOf();
+    PartitionMaker partition =
+        of == null ? null : new PartitionMaker(schema, schema.table(of.parent()));
+    List<ColumnDescriptor> columns = partition == null ? new ArrayList<>() : partition.columns();
+    List<ColumnDescriptor> overrides = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
     Likes likes = new Likes(schema);
     for (TableStatement.TableElement element : likes.spelledOut(create.elements())) {
       switch (element) {
+        case TableStatement.Column column when partition != null -> {
+          requireNew(overrides, column);
+          Made made = partition.override(columns, column, place);
+          overrides.add(made.column());
+          constraints.addAll(made.constraints());
+        }
         case TableStatement.Column column -> {
           requireNew(columns, column);
           Made made = column(column, columns.size() + 1, id, name, place);
@@ -81,9 +91,41 @@ final class TableMaker {
 
     TableDescriptor table =
         placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
+
+    List<String> distribution = likes.distribution(create.parameters().distributeBy());
+    if (partition != null && partition.parent().hasPrimaryKey()) {
+      constraints.add(PartitionIndexes.primaryKey(partition.parent()));
+      distribution =
+          distribution.isEmpty() ? PartitionIndexes.distribution(partition.parent()) : distribution;
+    }
+    table = constrained(table, constraints, distribution);
+    if (create.partitionBy() != null) {
+      constraints.forEach(PartitionRecursion::requireInheritable);
+      table = table.partitionedBy(new PartitionKeys(schema, table).bind(create.partitionBy()));
+    }
+    schema
+        .transaction()
+        .edit()
+        .put(
+            settled(
+                table,
+                column ->
+                    of == null
+                        || Lists.any(
+                            overrides,
+                            each -> each.id() == column.id() && each.defaultText() != null)));
+    likes.complete(place, name);
+    if (partition != null) {
+      partition.adopt(schema.snapshot().table(id), Objects.requireNonNull(of).bound());
+    }
+    return "CREATE TABLE";
+  }
+
+  private TableDescriptor constrained(
+      TableDescriptor table, List<Constraint> constraints, List<String> distribution) {
     ConstraintMaker made = new ConstraintMaker(schema, table);
     List<Constraint> keys = distinctKeys(constraints);
-    made.primaryKey(keys, likes.distribution(create.parameters().distributeBy()));
+    made.primaryKey(keys, distribution);
     keys.forEach(made::addKey);
     constraints.forEach(made::addExclusion);
     made.checks(constraints);
@@ -91,9 +133,7 @@ final class TableMaker {
     schema.transaction().edit().put(made.table());
     schema.transaction().catalogChanged();
     constraints.forEach(constraint -> made.addForeignKey(constraint, true));
-    schema.transaction().edit().put(settled(made.table(), _ -> true));
-    likes.complete(place, name);
-    return "CREATE TABLE";
+    return made.table();
   }
 
   /// Returns the keys among constraints. Of those that say the same the primary or else the first
@@ -133,8 +173,9 @@ final class TableMaker {
     if (create.ofType() != null) {
       throw SqlError.unsupported("a typed table", at);
     }
-    if (create.partitionOf() != null || create.partitionBy() != null) {
-      throw SqlError.unsupported("PARTITION BY: rows are distributed by DISTRIBUTE BY", at);
+    if ((create.partitionOf() != null || create.partitionBy() != null)
+        && create.parameters().onCommit() == TableStatement.OnCommit.DROP) {
+      throw SqlError.unsupported("ON COMMIT DROP with partitioning", at);
     }
     if (!create.inherits().isEmpty()) {
       throw SqlError.unsupported("INHERITS", at);

@@ -238,7 +238,7 @@ record TriggerMaker(Schema schema) {
     return new SqlError(SqlState.INVALID_OBJECT_DEFINITION, message);
   }
 
-  private static SqlError taken(String name, Relation table) {
+  static SqlError taken(String name, Relation table) {
     return new SqlError(
         SqlState.DUPLICATE_OBJECT,
         "trigger \"%s\" for relation \"%s\" already exists".formatted(name, table.name()));

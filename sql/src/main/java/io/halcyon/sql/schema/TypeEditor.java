@@ -193,7 +193,7 @@ final class TypeEditor {
         new TableAlterer(schema)
             .alter(
                 new TableStatement.AlterTable(
-                    at, ObjectKind.TABLE, false, name, false, List.of(drop)));
+                    at, ObjectKind.TABLE, false, name, true, List.of(drop)));
   }
 
   String rename(ObjectStatement.Rename rename) {

@@ -188,6 +188,16 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns a table's `PARTITION BY`; null if it has none.
+  default @Nullable String partitionKey(long oid, SessionContext reader) {
+    return null;
+  }
+
+  /// Returns the predicate that a partition's rows meet; null if there is none.
+  default @Nullable String partitionConstraint(long oid, SessionContext reader) {
+    return null;
+  }
+
   /// Returns the statement that would make a trigger; null if there is none.
   ///
   /// @param brief whether the schema of its table is left out if the search path has it

@@ -3,9 +3,12 @@ package io.halcyon.sql.statistics;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The keys, foreign keys and statistics of a table. Columns are named by ordinal.
@@ -50,6 +53,7 @@ public record TableProfile(
         table.indexes(),
         index ->
             index.unique()
+                && index.isPublic()
                 && index.predicate() == null
                 && !Lists.any(
                     index.parts(),
@@ -94,5 +98,17 @@ public record TableProfile(
                 || column.distinct() <= column.frequencies().size());
     return skewed
         || Lists.any(table.indexes(), index -> index.predicate() != null || index.inverted());
+  }
+
+  /// Returns the ordinals of the columns by which a row is found again to be locked. Unless their
+  /// parent has a primary key, partitions may each have another one.
+  public List<Integer> rowIdentity() {
+    if (!table.partitioned()) {
+      return primaryKey();
+    }
+    return table.hasPrimaryKey() && table.primary().isPublic()
+        ? Stream.concat(primaryKey().stream(), Stream.of(table.ordinal(PartitionKey.TABLE_OID)))
+            .toList()
+        : IntStream.range(0, table.columns().size()).boxed().toList();
   }
 }

@@ -88,7 +88,7 @@ final class PgConstraints {
             .all(false, "indisclustered", "indcheckxmin", "indisreplident");
   }
 
-  private static long collation(TableDescriptor table, IndexDescriptor.Part part) {
+  static long collation(TableDescriptor table, IndexDescriptor.Part part) {
     boolean text =
         part.column() == 0
             ? part.type() == Types.TEXT.oid()
@@ -129,6 +129,7 @@ final class PgConstraints {
         if (index.constraint()) {
           String type = index.primary() ? "p" : index.excludes() ? "x" : "u";
           constraint(rows, SystemTexts.constraintId(index), index.name(), type, table);
+          PgPartitions.ofConstraint(rows, table, index.name(), catalog);
           var _ =
               rows.set("conindid", index.id())
                   .set("conexclop", index.excludes() ? exclusionOperators(table, index) : null)
@@ -143,6 +144,7 @@ final class PgConstraints {
       }
       for (CheckDescriptor check : table.checks()) {
         constraint(rows, check.id(), check.name(), "c", table);
+        PgPartitions.ofConstraint(rows, table, check.name(), catalog);
         List<Integer> columns = check.columns();
         var _ =
             rows.set(
@@ -154,6 +156,7 @@ final class PgConstraints {
       }
       for (ForeignKeyDescriptor key : table.foreignKeys()) {
         constraint(rows, key.id(), key.name(), "f", table);
+        PgPartitions.ofConstraint(rows, table, key.name(), catalog);
         foreignKey(rows, key, catalog);
         equalities(rows, table, key, catalog);
         deferral(rows, key);

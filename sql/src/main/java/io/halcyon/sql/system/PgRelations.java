@@ -129,6 +129,7 @@ final class PgRelations {
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())
             // What psql takes for the sign that there are foreign keys.
             .set("relhastriggers", keys || !table.triggers().isEmpty());
+    PgPartitions.ofTable(rows, table, catalog, session);
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
@@ -137,6 +138,7 @@ final class PgRelations {
               .set("relreplident", "n")
               .set("reloptions", DatabaseRows.config(SystemTexts.parameters(index)))
               .set("relowner", catalog.owner(table.id()).id());
+      PgPartitions.ofIndex(rows, table, index, catalog);
     }
   }
 
@@ -242,6 +244,8 @@ final class PgRelations {
                 column.missing() == null
                     ? null
                     : SqlArray.of(Types.TEXT, List.of(column.missing())))
+            .set("attislocal", table.partition() == null)
+            .set("attinhcount", table.partition() == null ? 0 : 1)
             .set("attgenerated", stored ? "s" : "");
   }
 

@@ -108,7 +108,10 @@ public final class PgTriggers {
             .set("tgconstraint", trigger.constraint() ? trigger.id() : 0)
             .set("tgoldtable", trigger.oldTable())
             .set("tgnewtable", trigger.newTable())
-            .all(0, "tgparentid", "tgconstrrelid", "tgconstrindid");
+            .set(
+                "tgparentid",
+                table instanceof TableDescriptor stored ? stored.inheritedFrom(trigger.id()) : 0)
+            .all(0, "tgconstrrelid", "tgconstrindid");
   }
 
   private static Bytes arguments(List<String> arguments) {

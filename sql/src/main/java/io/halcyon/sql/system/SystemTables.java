@@ -50,6 +50,7 @@ public final class SystemTables implements Tables {
               PgDefaultAcl.tables(),
               PgExtensions.tables(),
               PgTriggers.tables(),
+              PgPartitions.tables(),
               PgPolicies.tables(),
               PgSession.tables(),
               PgStatistics.tables(),

@@ -331,7 +331,7 @@ public final class SystemTexts {
         + (index.unique() ? "UNIQUE " : "")
         + "INDEX "
         + QuotedName.of(index.name())
-        + " ON "
+        + (table.partitioned() ? " ON ONLY " : " ON ")
         + QuotedName.of(catalog.schemaName(table.schema()))
         + "."
         + QuotedName.of(table.name())
@@ -484,7 +484,7 @@ public final class SystemTexts {
         : " INCLUDE (" + String.join(", ", names(table, index.include())) + ")";
   }
 
-  private static String part(
+  static String part(
       TableDescriptor table,
       IndexDescriptor.Part part,
       List<String> path,

@@ -29,6 +29,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -229,7 +230,7 @@ public final class Changes {
   /// @throws SqlError 27000 if a function has changed them since: its change would be lost
   private void writing(TableDescriptor table, @Nullable Batch before) {
     if (writes.holding()) {
-      now.held.add(table.id());
+      catalog.get().partitions().withAncestors(table).forEach(each -> now.held.add(each.id()));
     }
     if (interrupted.isEmpty() && now.overtaken == null) {
       return;
@@ -260,7 +261,11 @@ public final class Changes {
                     .formatted(table.name()))
             .withHint("Use an AFTER trigger instead.");
       }
-      outer.beforeWrite.accept(table.id());
+      catalog
+          .get()
+          .partitions()
+          .withAncestors(table)
+          .forEach(each -> outer.beforeWrite.accept(each.id()));
       for (Bytes key : keys) {
         if (outer.overtaken == null) {
           outer.overtaken = new SpillingMap(transaction);
@@ -348,12 +353,16 @@ public final class Changes {
 
   private void count(TableDescriptor table, Batch rows) {
     now.rows += rows.size();
-    touched.merge(table.id(), (long) rows.size(), Long::sum);
+    loaded(table, rows.size());
   }
 
   /// Rows of a table were written beside the transaction.
   public void loaded(TableDescriptor table, long rows) {
-    touched.merge(table.id(), rows, Long::sum);
+    catalog
+        .get()
+        .partitions()
+        .withAncestors(table)
+        .forEach(each -> touched.merge(each.id(), rows, Long::sum));
   }
 
   /// Sees to it that rows which are loaded meet the table's foreign keys.
@@ -378,6 +387,7 @@ public final class Changes {
   /// Inserts rows, as wide as the table; no trigger fires.
   public void insert(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
+      tables.router().requireAccepted(table, rows, context());
       writing(table, null);
       prefetches.withParents(
           () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
@@ -391,7 +401,10 @@ public final class Changes {
   ///
   /// @return false if its rows have to be read; nothing was done then
   public boolean unread(BoundChange change, TableDescriptor table) {
-    boolean done = presumed().row(change, layouts.apply(table.id()), catalog.get(), context());
+    boolean done =
+        !table.partitioned()
+            && table.partition() == null
+            && presumed().row(change, layouts.apply(table.id()), catalog.get(), context());
     if (done) {
       touched.merge(table.id(), 1L, Long::sum);
     }
@@ -407,6 +420,7 @@ public final class Changes {
   public void requireValid(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writer(table).check(rows);
+      tables.router().requireAccepted(table, rows, context());
     }
   }
 
@@ -428,6 +442,7 @@ public final class Changes {
   /// @param before with their stored values
   void update(TableDescriptor table, Batch before, Batch after) {
     if (before.size() > 0) {
+      tables.router().requireAccepted(table, after, context());
       writing(table, before);
       writer(table).update(before, after, () -> changingKeys(table, before, after));
       count(table, before);
@@ -453,6 +468,18 @@ public final class Changes {
   }
 
   private void parentsWent(TableDescriptor table, Batch before, @Nullable Batch after) {
+    referencedChanged(table, before, after);
+    for (TableDescriptor ancestor : catalog.get().partitions().ancestors(table)) {
+      ColumnMapping mapping = new ColumnMapping(ancestor, table);
+      referencedChanged(
+          ancestor, mapping.toTable(before), after == null ? null : mapping.toTable(after));
+    }
+  }
+
+  /// Schedules the checks and actions of the foreign keys that name a table.
+  ///
+  /// @param after null if the rows are gone
+  void referencedChanged(TableDescriptor table, Batch before, @Nullable Batch after) {
     if (catalog.get().referring(table.id()).isEmpty() || asReplica()) {
       return;
     }
@@ -469,12 +496,23 @@ public final class Changes {
   /// @param rows with their stored values
   void delete(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
-      writing(table, rows);
-      transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
-      writer(table).delete(rows);
-      count(table, rows);
+      remove(table, rows);
       parentsWent(table, rows, null);
     }
+  }
+
+  /// Removes rows that move to another partition. Foreign keys to them are left to the caller.
+  void moveOut(TableDescriptor table, Batch rows) {
+    remove(table, rows);
+    moved.record(
+        table, layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));
+  }
+
+  private void remove(TableDescriptor table, Batch rows) {
+    writing(table, rows);
+    transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
+    writer(table).delete(rows);
+    count(table, rows);
   }
 
   /// Sets columns of rows to constants.
@@ -499,7 +537,9 @@ public final class Changes {
 
   /// Returns the keys of an index for rows; null where a row has no entry.
   public List<byte @Nullable []> keys(TableDescriptor table, int index, Batch rows) {
-    return writer(table).keys(index, rows);
+    return table.partitioned() && index == IndexDescriptor.PRIMARY
+        ? new PartitionedWrites(this, table).primaryKeys(rows)
+        : writer(table).keys(index, rows);
   }
 
   /// The same of a unique index, null also where NULLs keep a row from conflicting with any.

@@ -131,7 +131,7 @@ final class ForeignKeys {
     int left = 0;
     for (ForeignKeyDescriptor key : enforced(child)) {
       List<Check> open = checks(child, key, null, rows);
-      if (key.table() != child.id()) {
+      if (!changes.catalog().partitions().isWithin(child, key.table())) {
         open = withoutParent(open, true);
         if (!open.isEmpty() && !changes.deferrals().deferred(key)) {
           throw violations.missing(open.getFirst());
@@ -220,7 +220,10 @@ final class ForeignKeys {
   void parentsWent(TableDescriptor parent, Batch before, @Nullable Batch after) {
     for (TableDescriptor child : changes.catalog().referring(parent.id())) {
       for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        if (key.table() == parent.id() && !key.parentDisabled()) {
+        // The key of a partitioned table covers the rows of its partitions.
+        if (key.table() == parent.id()
+            && !key.parentDisabled()
+            && child.inheritedFrom(key.id()) == 0) {
           parentsWent(parent, child, key, before, after);
         }
       }
@@ -330,7 +333,7 @@ final class ForeignKeys {
     // It is done in the name of the child's owner, who may have made it append-only.
     Authority.ofOwner(changes.catalog(), child.id())
         .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
-    if (!child.triggers().isEmpty()) {
+    if (!changes.catalog().partitions().withTriggers(child).isEmpty()) {
       // One of them may keep a row as it is.
       checks.forEach(ofStatement::add);
     }
@@ -442,19 +445,19 @@ final class ForeignKeys {
   private List<Check> withoutParent(List<Check> checks, boolean bulk) {
     List<Check> without = new ArrayList<>();
     List<Check> asked = new ArrayList<>();
-    List<byte[]> keys = new ArrayList<>();
+    List<ReferencedEntry> entries = new ArrayList<>();
     for (Check check : checks) {
-      byte[] key = parentKey(check);
-      if (key == null) {
+      ReferencedEntry entry = parentEntry(check);
+      if (entry == null) {
         without.add(check);
       } else {
         asked.add(check);
-        keys.add(key);
+        entries.add(entry);
       }
     }
-    Set<Bytes> found = present(asked, keys, bulk);
+    Set<Bytes> found = present(asked, entries, bulk);
     for (int i = 0; i < asked.size(); i++) {
-      if (!found.contains(new Bytes(keys.get(i)))) {
+      if (!found.contains(new Bytes(entries.get(i).key()))) {
         without.add(asked.get(i));
       }
     }
@@ -477,13 +480,14 @@ final class ForeignKeys {
   /// Returns the keys of the parents that are there, and keeps them from going.
   ///
   /// @param checks all of the parents' side, or none
-  /// @param keys of their parents
-  private Set<Bytes> present(List<Check> checks, List<byte[]> keys, boolean bulk) {
+  /// @param entries of their parents
+  private Set<Bytes> present(List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
+    List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
     Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
     for (int i = 0; i < checks.size(); i++) {
-      ForeignKeyDescriptor key = checks.get(i).key();
+      ReferencedEntry entry = entries.get(i);
       byIndex
-          .computeIfAbsent(List.of(key.table(), key.index()), _ -> new LinkedHashSet<>())
+          .computeIfAbsent(List.of(entry.table(), entry.index()), _ -> new LinkedHashSet<>())
           .add(new Bytes(keys.get(i)));
     }
     StorageTransaction transaction = changes.transaction();
@@ -534,20 +538,12 @@ final class ForeignKeys {
 
   /// Returns where the parent must be; null if it can be nowhere.
   private byte @Nullable [] parentKey(Check check) {
-    TableLayout parent = changes.layout(check.key().table());
-    EntryLayout index = parent.indexNumbered(check.key().index()).entries();
-    @Nullable Object[] row = new @Nullable Object[parent.table().columns().size()];
-    List<Integer> ordinals = ordinals(parent.table(), check.key().referenced());
-    for (int i = 0; i < ordinals.size(); i++) {
-      int ordinal = ordinals.get(i);
-      Object value =
-          ReferringTypes.of(parent.table().columns().get(ordinal).sqlType(), check.values()[i]);
-      if (value == null) {
-        return null;
-      }
-      row[ordinal] = value;
-    }
-    return index.key(row, new @Nullable Object[0]);
+    ReferencedEntry entry = parentEntry(check);
+    return entry == null ? null : entry.key();
+  }
+
+  private @Nullable ReferencedEntry parentEntry(Check check) {
+    return ReferencedEntry.of(changes, check.key(), check.values(), changes.context());
   }
 
   private void requireNoChildren(List<Check> absent) {

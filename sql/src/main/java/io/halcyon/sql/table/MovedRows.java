@@ -38,6 +38,7 @@ final class MovedRows {
   /// One change of a primary key.
   ///
   /// @param step counts the batches of the transaction, the moves of each of which happen at once
+  /// @param to empty if the row has left its partition
   record Move(long transaction, int step, byte[] to) {
     /// Returns whether it is known to have happened after another one.
     boolean follows(Move other) {

@@ -36,7 +36,9 @@ record ReferenceCheck(
   ///   of these, and no parent for it
   void requireParents(
       StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
-    StoredTables tables = new StoredTables(snapshot, layouts, statistics, _ -> {});
+    StoredTables tables =
+        new StoredTables(
+            snapshot, layouts, new PartitionRouter(() -> catalog, layouts), statistics, _ -> {});
     Changes checks =
         new Changes(
             snapshot,

@@ -74,7 +74,10 @@ final class RowCodec {
     this.ordinals = new int[nextColumn];
     Arrays.fill(ordinals, -1);
     for (int i = 0; i < columns.size(); i++) {
-      ordinals[columns.get(i).id()] = i;
+      // System columns have negative ids, and are never stored.
+      if (columns.get(i).id() >= 0) {
+        ordinals[columns.get(i).id()] = i;
+      }
     }
     this.byId = Arrays.stream(ordinals).filter(ordinal -> ordinal >= 0).toArray();
   }

@@ -66,7 +66,8 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
 
   /// Returns whether there is more to do than the references that are checked {@link #last}.
   public boolean isPass() {
-    return !built().isEmpty() || hasConditions() || !followed().isEmpty();
+    return !after().partitioned()
+        && (!built().isEmpty() || hasConditions() || !followed().isEmpty());
   }
 
   private boolean hasConditions() {
@@ -180,7 +181,9 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
 
   private boolean isFollowed(Reference reference) {
     ForeignKeyDescriptor key = reference.key();
-    return rewrite == null && !(key.table() == after().id() && built().contains(key.index()));
+    return rewrite == null
+        && !catalog.table(key.table()).partitioned()
+        && !(key.table() == after().id() && built().contains(key.index()));
   }
 
   /// Returns the ids of all tables whose rows count.
@@ -188,7 +191,10 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     SortedSet<Integer> ids = new TreeSet<>(Set.of(after().id()));
     for (Reference reference : references()) {
       ids.add(reference.child().id());
-      ids.add(reference.key().table());
+      catalog
+          .partitions()
+          .subtree(catalog.table(reference.key().table()))
+          .forEach(each -> ids.add(each.id()));
     }
     return ids;
   }

@@ -157,6 +157,11 @@ final class StoredRowLocker implements RowLocker {
   private @Nullable Current follow(Move first) {
     Move move = first;
     for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {
+      if (move.to().length == 0) {
+        throw new SqlError(
+            SqlState.SERIALIZATION_FAILURE,
+            "tuple to be locked was already moved to another partition due to concurrent update");
+      }
       List<byte[]> key = List.of(move.to());
       LockedRows taken = transaction.lock(key, lock.strength(), lock.policy(), true);
       if (taken.skipped()[0]) {

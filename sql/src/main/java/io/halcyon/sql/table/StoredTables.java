@@ -66,6 +66,7 @@ public final class StoredTables implements Tables {
 
   private final StorageTransaction transaction;
   private final LongFunction<TableLayout> layouts;
+  private final PartitionRouter router;
   private final KnownStatistics statistics;
 
   private final Consumer<LockStrength> mayLock;
@@ -78,8 +79,10 @@ public final class StoredTables implements Tables {
   public StoredTables(
       StorageTransaction transaction,
       LongFunction<TableLayout> layouts,
+      PartitionRouter router,
       KnownStatistics statistics,
       Consumer<LockStrength> mayLock) {
+    this.router = router;
     this.mayLock = mayLock;
     this.transaction = transaction;
     this.layouts = layouts;
@@ -88,6 +91,10 @@ public final class StoredTables implements Tables {
 
   public ChangeLocks locks() {
     return locks;
+  }
+
+  public PartitionRouter router() {
+    return router;
   }
 
   /// Sets whether the transaction is known to write nothing.
@@ -135,7 +142,7 @@ public final class StoredTables implements Tables {
     }
     for (IndexLayout index : layout.indexes()) {
       if (index.index().inverted()
-          || !index.index().isPublic()
+          || !(index.index().isPublic() || index.index().primary())
           || !covers(index, access.conditions())) {
         continue;
       }
@@ -150,7 +157,9 @@ public final class StoredTables implements Tables {
       }
     }
     paths.sort(Comparator.comparingDouble(AccessPath::cost));
-    return paths;
+    return layout.table().partitioned()
+        ? new PartitionedScan(this, layout, access).paths(paths)
+        : paths;
   }
 
   /// What one way of reading comes to.
@@ -403,6 +412,9 @@ public final class StoredTables implements Tables {
   @Override
   public RowLocker locker(TableAccess access, EvaluationContext context) {
     TableLayout layout = layouts.apply(access.relation().id());
+    if (layout.table().partitioned()) {
+      return new PartitionedRowLocker(this, transaction, layout.table(), access, context);
+    }
     return new StoredRowLocker(
         transaction,
         layout,
@@ -421,8 +433,7 @@ public final class StoredTables implements Tables {
     return taken.lock() == null ? rows : rows.lockedBy(locker(access, context));
   }
 
-  private BatchSource open(
-      TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
+  BatchSource open(TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
     RowLock asked = access.lock();
     if (asked != null && !asked.namedOnly()) {
       mayLock.accept(asked.strength());
@@ -431,7 +442,9 @@ public final class StoredTables implements Tables {
       return BatchSource.of(new Batch(0, List.of()));
     }
     TableLayout layout = layouts.apply(access.relation().id());
-    Ranking ranking = work.ranking();
+    if (layout.table().partitioned()) {
+      return new PartitionedScan(this, layout, access).open(path, work, context);
+}    Ranking ranking = work.ranking();
     if (ranking != null && layout.indexNumbered(path.index()).index().vector() != null) {
       return new VectorScan(
           transaction,

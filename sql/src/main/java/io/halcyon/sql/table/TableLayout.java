@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
@@ -42,6 +43,7 @@ public final class TableLayout {
   private final List<IndexLayout> indexes;
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
+  private final List<BoundExpression> partitionKey;
   private final Set<Integer> loose;
   // by the numbers of the indexes that were read
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
@@ -93,7 +95,9 @@ public final class TableLayout {
       List<@Nullable BoundExpression> defaults,
       List<BoundExpression> checks,
       Map<Integer, List<BoundExpression>> domains,
-      Map<Integer, BoundExpression> triggerConditions) {
+      Map<Integer, BoundExpression> triggerConditions,
+      List<BoundExpression> partitionKey) {
+    this.partitionKey = partitionKey;
     this.triggerConditions = triggerConditions;
     this.domains = domains;
     this.table = table;
@@ -223,7 +227,32 @@ public final class TableLayout {
       }
     }
     return new TableLayout(
-        table, List.copyOf(indexes), defaults, checks, Map.copyOf(domains), Map.copyOf(conditions));
+        table,
+        List.copyOf(indexes),
+        defaults,
+        checks,
+        Map.copyOf(domains),
+        Map.copyOf(conditions),
+        bindPartitionKey(table, expressions));
+  }
+
+  private static List<BoundExpression> bindPartitionKey(
+      TableDescriptor table, RowExpressions expressions) {
+    return table.partitionKey() == null
+        ? List.of()
+        : Lists.map(
+            table.partitionKey().parts(),
+            part ->
+                expressions.bind(
+                    parse(
+                        part.expression() == null
+                            ? QuotedName.of(table.columnById(part.column()).name())
+                            : part.expression())));
+  }
+
+  /// Returns the parts of its partition key; none unless it is partitioned.
+  List<BoundExpression> partitionKey() {
+    return partitionKey;
   }
 
   /// Returns a trigger's `WHEN`, over the old row and the new one; null if it has none.
@@ -241,6 +270,7 @@ public final class TableLayout {
   List<BoundExpression> invariantsBesideChecks() {
     List<BoundExpression> all = new ArrayList<>();
     domains.values().forEach(all::addAll);
+    all.addAll(partitionKey);
     for (IndexLayout index : indexes) {
       all.addAll(index.expressions());
       Stream.ofNullable(index.predicate()).forEach(all::add);

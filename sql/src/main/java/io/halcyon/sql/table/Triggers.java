@@ -48,6 +48,11 @@ public final class Triggers {
     public Batch of(Batch all) {
       return places == null ? all : all.select(places, places.length);
     }
+
+    /// Returns where one of these rows is among those that were to be changed.
+    int place(int row) {
+      return places == null ? row : places[row];
+    }
   }
 
   /// Fires those that come before a statement, and has those after it fired; once for each kind of
@@ -55,6 +60,10 @@ public final class Triggers {
   ///
   /// @param assigned the ordinals of the columns that an update names
   public void statement(TableDescriptor table, Event event, Set<Integer> assigned) {
+    if (table.partitioned()) {
+      // Rows are routed by this version of it, so the commit must validate that.
+      var _ = changes.layout(table.id());
+    }
     if (table.triggers().isEmpty() || !changes.now().begun.add(List.of(table.id(), event))) {
       return;
     }
@@ -90,6 +99,9 @@ public final class Triggers {
   ///
   /// @param admission is given them as the triggers leave them, and may refuse
   public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> admission) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(changes, table).insert(rows, admission);
+    }
     List<Batch> done = new ArrayList<>();
     for (Batch portion : portions(table, rows)) {
       Batch proposed = proposed(table, portion);
@@ -114,7 +126,19 @@ public final class Triggers {
 
   /// Returns what the triggers make of a portion of rows that are to be inserted, whole.
   public Batch proposed(TableDescriptor table, Batch rows) {
-    return whole(table, before(table, Event.INSERT, Set.of(), null, rows).rows());
+    Batch proposed = whole(table, before(table, Event.INSERT, Set.of(), null, rows).rows());
+    if (table.partition() != null
+        && Lists.any(
+            of(table, Event.INSERT, Set.of(), true),
+            each -> each.before() && table.inheritedFrom(each.id()) != 0)) {
+      PartitionRouter router = changes.tables().router();
+      if (!router.rejected(table, proposed, changes.context()).isEmpty()
+          && router.rejected(table, rows, changes.context()).isEmpty()) {
+        throw SqlError.unsupported(
+            "moving row to another partition during a BEFORE FOR EACH ROW trigger");
+      }
+    }
+    return proposed;
   }
 
   /// Inserts rows that were {@link #proposed}.
@@ -134,6 +158,9 @@ public final class Triggers {
       Batch after,
       Set<Integer> assigned,
       Consumer<Batch> admission) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(changes, table).update(before, after, assigned, admission);
+    }
     List<Batch> olds = portions(table, before);
     List<Batch> news = portions(table, after);
     List<Done> done = new ArrayList<>();
@@ -153,6 +180,9 @@ public final class Triggers {
   ///
   /// @param rows with their stored values
   public Done delete(TableDescriptor table, Batch rows) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(changes, table).delete(rows);
+    }
     List<Done> done = new ArrayList<>();
     for (Batch portion : portions(table, rows)) {
       Done wanted =
@@ -204,7 +234,7 @@ public final class Triggers {
   /// Returns the rows that the triggers leave, as they leave them.
   ///
   /// @param rows as they are to be; for a removal as they are
-  private Done before(
+  Done before(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
         Lists.filter(
@@ -235,12 +265,9 @@ public final class Triggers {
     return new Done(places.build().toArray(), Batches.of(left, columns(table)));
   }
 
-  private void after(
-      TableDescriptor table,
-      Event event,
-      Set<Integer> assigned,
-      @Nullable Batch old,
-      @Nullable Batch now) {
+  /// Adds changed rows to the transition tables of a table's triggers.
+  public void capture(
+      TableDescriptor table, Event event, @Nullable Batch old, @Nullable Batch now) {
     if (Lists.any(
         table.triggers(), each -> each.readsTransitions() && each.events().contains(event))) {
       Firing.Transitions all =
@@ -253,6 +280,15 @@ public final class Triggers {
       note(table, old, all.old());
       note(table, now, all.now());
     }
+  }
+
+  void after(
+      TableDescriptor table,
+      Event event,
+      Set<Integer> assigned,
+      @Nullable Batch old,
+      @Nullable Batch now) {
+    capture(table, event, old, now);
     List<TriggerDescriptor> triggers =
         Lists.filter(of(table, event, assigned, true), each -> !each.before());
     if (triggers.isEmpty()) {

@@ -150,7 +150,7 @@ public record LockPlan(
       TableAccess locked =
           new TableAccess(scan.relation(), columns, List.of(), Long.MAX_VALUE, lock);
       BitSet read = (BitSet) needed.clone();
-      context.profile(scan.relation()).primaryKey().forEach(read::set);
+      context.profile(scan.relation()).rowIdentity().forEach(read::set);
       return input(
           new BoundQuery.Scan(scan.relation(), scan.columns(), lock.defer()), read, locked);
     }

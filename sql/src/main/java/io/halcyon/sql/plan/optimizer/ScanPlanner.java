@@ -134,7 +134,10 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         new TableAccess(
             table,
             columns,
-            Conjuncts.union(predicates, Lists.filter(derived, bounds::contains)),
+            Conjuncts.union(
+                predicates,
+                // Derived predicates may prune partitions, too.
+                table.partitioned() ? derived : Lists.filter(derived, bounds::contains)),
             required.rowsWanted(sorted),
             scan.lock());
     AccessPath taken = sorted ? path : path.inAnyOrder();

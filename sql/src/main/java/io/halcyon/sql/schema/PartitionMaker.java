@@ -1,0 +1,171 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Partition;
+import io.halcyon.sql.catalog.PartitionBound;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.table.PartitionValidator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row is moved.
+record PartitionMaker(Schema schema, TableDescriptor parent) {
+  PartitionMaker {
+    schema.authority().requireOwner(parent.id());
+    if (!parent.partitioned()) {
+      throw new SqlError(
+          SqlState.INVALID_OBJECT_DEFINITION,
+          "table \"%s\" is not partitioned".formatted(parent.name()));
+    }
+  }
+
+  /// Returns the columns of a new partition.
+  List<ColumnDescriptor> columns() {
+    List<ColumnDescriptor> columns = new ArrayList<>();
+    Lists.filter(parent.columns(), each -> !each.hidden())
+        .forEach(each -> columns.add(each.inherited(columns.size() + 1)));
+    return columns;
+  }
+
+  /// Applies the options that a new partition gives one of its columns.
+  ///
+  /// @return the column with only these options
+  TableMaker.Made override(
+      List<ColumnDescriptor> columns, TableStatement.Column written, SchemaDescriptor place) {
+    int ordinal =
+        Lists.map(columns, ColumnDescriptor::name)
+            .indexOf(TableAlterer.required(parent, written.name()).name());
+    ColumnDescriptor column = columns.get(ordinal);
+    if (Lists.any(
+        written.constraints(),
+        each ->
+            each.body() instanceof Constraint.Identity
+                || each.body() instanceof Constraint.Generated)) {
+      throw SqlError.unsupported("an identity or generated column in a partition", written.at());
+    }
+    // The remaining options do not depend on the type.
+    TypeName any =
+        new TypeName(
+            written.at(),
+            false,
+            new QualifiedName(written.at(), List.of("pg_catalog", "text")),
+            false,
+            List.of(),
+            null,
+            List.of());
+    TableMaker.Made made =
+        new TableMaker(schema)
+            .column(
+                new TableStatement.Column(
+                    written.at(), written.name(), any, null, written.constraints()),
+                column.id(),
+                parent.id(),
+                parent.name(),
+                place);
+    String value = made.column().defaultText();
+    columns.set(
+        ordinal,
+        (value == null ? column : column.withDefault(value, ColumnDescriptor.Generated.NO))
+            .withNotNull(column.notNull() || made.column().notNull()));
+    return made;
+  }
+
+  /// `ATTACH PARTITION`.
+  void attach(TableDescriptor table, TableStatement.PartitionBound bound) {
+    schema.authority().requireOwner(table.id());
+    if (table.partition() != null) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE, "\"%s\" is already a partition".formatted(table.name()));
+    }
+    if (schema.snapshot().partitions().isWithin(parent, table.id())) {
+      throw new SqlError(SqlState.DUPLICATE_TABLE, "circular inheritance not allowed");
+    }
+    PartitionRules.requireColumnsOf(parent, table, SqlState.DATATYPE_MISMATCH);
+    new PartitionInheritance(schema, parent, table.id()).requireChecks();
+    var _ = schema.rowsOf(table);
+    link(table, bound);
+    requireRows(schema.snapshot().table(table.id()), "partition constraint of relation");
+    new PartitionInheritance(schema, parent, table.id()).inherit(_ -> true);
+  }
+
+  /// Makes a partition of a table that the statement has just created.
+  void adopt(TableDescriptor table, TableStatement.PartitionBound bound) {
+    link(table, bound);
+    new PartitionInheritance(schema, parent, table.id()).inherit(_ -> true);
+  }
+
+  private void link(TableDescriptor table, TableStatement.PartitionBound written) {
+    if (table.temporary() != parent.temporary()) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "a partition of \"%s\" must be %s"
+              .formatted(parent.name(), parent.temporary() ? "temporary" : "permanent"));
+    }
+    PartitionBound bound = new PartitionBounds(schema, parent, table.name()).bind(written);
+    TableDescriptor fallback = schema.snapshot().partitions().scheme(parent).defaultPartition();
+    // Two transactions that add partitions must conflict: their bounds might overlap.
+    schema.put(parent);
+    schema.put(table.withPartition(new Partition(parent.id(), bound, Map.of())));
+    if (fallback != null) {
+      requireRows(fallback, "updated partition constraint for default partition");
+    }
+  }
+
+  private void requireRows(TableDescriptor partition, String constraint) {
+    TableDescriptor leaf = validator().violating(partition);
+    if (leaf != null) {
+      throw new SqlError(
+          SqlState.CHECK_VIOLATION,
+          "%s \"%s\" is violated by some row".formatted(constraint, leaf.name()));
+    }
+  }
+
+  private PartitionValidator validator() {
+    return new PartitionValidator(
+        schema.transaction().changes(), Executor.contextWithoutTables(schema.session()));
+  }
+
+  /// `DETACH PARTITION`. The table keeps its indexes and constraints, but no inherited trigger.
+  void detach(AlterAction.Simple action) {
+    TableDescriptor table = schema.table(Objects.requireNonNull(action.name()));
+    if (table.parent() != parent.id()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_TABLE,
+          "relation \"%s\" is not a partition of relation \"%s\""
+              .formatted(table.name(), parent.name()));
+    }
+    if (action.suffix().equals("FINALIZE")) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "partition \"%s\" has no pending detach".formatted(table.name()));
+    }
+    validator().requireUnreferenced(table);
+    schema.put(parent);
+    schema
+        .consequences()
+        .ofChanging(
+            parent.id(),
+            () -> {
+              TableDescriptor detached = table.withPartition(null);
+              for (TriggerDescriptor trigger : table.triggers()) {
+                if (table.inheritedFrom(trigger.id()) != 0) {
+                  detached = detached.replacing(trigger, null);
+                }
+              }
+              schema.put(detached);
+            });
+  }
+}

@@ -1,0 +1,58 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Where the row that a foreign key refers to must be.
+///
+/// @param table id of the referenced table, or of its leaf partition for the row
+/// @param index number of that table's unique index
+record ReferencedEntry(int table, int index, byte[] key) {
+  /// Returns null if no row can have the values.
+  static @Nullable ReferencedEntry of(
+      Changes changes, ForeignKeyDescriptor key, Object[] values, EvaluationContext context) {
+    TableDescriptor table = changes.layout(key.table()).table();
+    @Nullable Object[] row = new @Nullable Object[table.columns().size()];
+    for (int i = 0; i < values.length; i++) {
+      int ordinal = table.ordinal(key.referenced().get(i));
+      row[ordinal] = ReferringTypes.of(table.columns().get(ordinal).sqlType(), values[i]);
+      if (row[ordinal] == null) {
+        return null;
+      }
+    }
+    if (!table.partitioned()) {
+      return in(changes.layout(table.id()), key.index(), row);
+    }
+    // A unique index has the partition keys of all levels among its columns.
+    CatalogSnapshot catalog = changes.catalog();
+    Batch rows = Batches.of(List.<@Nullable Object[]>of(row), catalog.described(table).outputs());
+    TableDescriptor leaf =
+        catalog.table(changes.tables().router().descend(table, rows, context)[0]);
+    if (leaf.partitioned()) {
+      return null;
+    }
+    IndexDescriptor index =
+        catalog
+            .partitions()
+            .indexIn(leaf, table, Objects.requireNonNull(table.indexNumbered(key.index())));
+    return in(
+        changes.layout(leaf.id()),
+        Objects.requireNonNull(index).number(),
+        new ColumnMapping(table, leaf).toPartition(rows).row(0));
+  }
+
+  private static ReferencedEntry in(TableLayout layout, int index, @Nullable Object[] row) {
+    return new ReferencedEntry(
+        layout.table().id(),
+        index,
+        layout.indexNumbered(index).entries().key(row, new @Nullable Object[0]));
+  }
+}

@@ -1,0 +1,61 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.catalog.TableDescriptor;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What a comparison with one PostgreSQL session cannot show.
+class PartitionedTablesTest {
+  private final SessionRunner sql = new SessionRunner();
+
+  @BeforeEach
+  void tables() {
+    sql.run(
+        "create table t (id int primary key, n int) partition by range (id); create table low partition of t for values from (0) to (10); create table rest partition of t default; create table loose (like t including all)");
+  }
+
+  @Test
+  void attachingAndDetachingKeepRowsWhereTheyAre() {
+    EngineRunner observer = new EngineRunner(sql.storage);
+    sql.run("insert into loose values (15)");
+    int id = Integer.parseInt(sql.run("select 'loose'::regclass::oid").getFirst());
+    TableDescriptor before = observer.engine.catalog().table(id);
+    assertThat(
+            sql.run(
+                "alter table t attach partition loose for values from (10) to (20); select id from t"))
+        .containsExactly("15");
+    sql.run("alter table t detach partition loose");
+    assertThat(observer.engine.catalog().table(id).unversioned()).isEqualTo(before.unversioned());
+  }
+
+  @Test
+  void copyRoutesRowsAndChecksBounds() {
+    sql.toCopy.add("1\t1\n50\t2\n2\t3\n".getBytes(StandardCharsets.UTF_8));
+    sql.run("copy t from stdin");
+    assertThat(sql.run("select tableoid::regclass from t order by n"))
+        .containsExactly("low", "rest", "low");
+    sql.toCopy.add("51\t1\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(sql.ask("copy low from stdin").lines().toString()).contains("23514");
+  }
+
+  @Test
+  void aBulkLoadChecksBounds() {
+    assertThat(
+            sql
+                .ask("truncate rest; insert into rest select generate_series(15000, 9, -1)")
+                .lines()
+                .toString())
+        .contains("23514");
+  }
+
+  @Test
+  void partitioningNeedsItsClusterVersion() {
+    SessionRunner old = new SessionRunner();
+    old.storage.level = 13;
+    assertThat(old.ask("create table t (id int) partition by list (id)").lines().toString())
+        .contains("55000");
+  }
+}
