@@ -80,7 +80,7 @@ final class FedTables {
         next = next.with(source, source.read(false));
       }
     }
-    return new Changed(events, next);
+    return new Changed(events, next.withPartitions(later.schema.catalog(), true));
   }
 
   private static FeedEvent.Builder event(Operation operation, FedTable table, long at) {

@@ -32,7 +32,7 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
       }
     }
     for (Source.Table table : position.tables()) {
-      if (!table.gone()) {
+      if (!table.gone() && !table.implied()) {
         CatalogSnapshot catalog = now.find(table.id()) == null ? then.catalog() : now;
         Authority authority = Authority.of(catalog, caller.name());
         told(

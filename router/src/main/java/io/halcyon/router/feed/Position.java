@@ -8,9 +8,13 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.FeedPosition;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.router.watch.Cursor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a feed follows and how far it has come: all that another router needs to go on. Immutable.
@@ -20,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///   been told
 record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   private static final int SOURCES_MAX = 100;
+
+/// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
+private static final int WITH_PARTITIONS_MAX = 999;
 
   Position {
     sources = List.copyOf(sources);
@@ -52,12 +59,11 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
 
   /// @throws HalcyonException if a feed may not have so many sources, or keys so long
   static void requireBounds(List<Source> sources) {
-    if (sources.isEmpty() || sources.size() > SOURCES_MAX) {
+    long asked = sources.stream().filter(each -> !(each instanceof Source.Table table && table.implied())).count(); if (asked == 0 || asked > SOURCES_MAX) {
       throw new HalcyonException(
           new Failure.Invalid(
               "a feed follows 1 to %d tables and prefixes of keys, not %d"
-                  .formatted(SOURCES_MAX, sources.size())));
-    }
+                  .formatted(SOURCES_MAX, asked))); } if (sources.size() > WITH_PARTITIONS_MAX) { throw new HalcyonException(new Failure.Invalid("a feed follows at most %d tables and partitions, not %d".formatted(WITH_PARTITIONS_MAX, sources.size()))); }
     for (Source source : sources) {
       if (source instanceof Source.Pairs pairs && pairs.key().size() > StoredKey.KEY_BYTES_MAX) {
         throw new HalcyonException(
@@ -78,7 +84,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
 
   /// @throws HalcyonException if a request that comes with this position asks for something else
   void requireSame(FollowRequest request) {
-    List<String> names = tables().stream().map(Source.Table::name).toList();
+    List<String> names = tables().stream().filter(table -> !table.implied()).map(Source.Table::name).toList();
     List<ByteString> own =
         sources.stream()
             .filter(Source.Pairs.class::isInstance)
@@ -160,4 +166,20 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         sources.stream().map(source -> source.equals(before) ? after : source).toList(),
         scanned);
   }
+
+/// Returns it with exactly the leaf partitions that the tables asked for have in a catalog.
+///
+/// @param unread whether those that it did not have are to be scanned
+Position withPartitions(CatalogSnapshot catalog, boolean unread) {
+ Set<Integer> leaves = new LinkedHashSet<>();
+ for (Source.Table source : tables()) {
+  if (!source.implied() && !source.gone() && catalog.find(source.id()) instanceof TableDescriptor table) { catalog.partitions().leaves(table).forEach(leaf -> leaves.add(leaf.id())); }
+ }
+ List<Source> all = new ArrayList<>(sources);
+ all.removeIf(source -> source instanceof Source.Table table && table.implied() && !leaves.contains(table.id()));
+ tables().forEach(table -> leaves.remove(table.id()));
+ leaves.forEach(id -> all.add(Source.Table.ofPartition(id, unread)));
+ requireBounds(all);
+ return new Position(cursor, all, scanned);
+}
 }

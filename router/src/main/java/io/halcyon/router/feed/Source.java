@@ -21,7 +21,13 @@ sealed interface Source {
       return new Table(id, name, !isRead, gone);
     }
 
-    Table dropped() {
+    /// Returns a leaf partition that is followed because an ancestor was asked for.
+static Table ofPartition(int id, boolean unread) { return new Table(id, "", unread, false); }
+
+/// Returns whether it is followed only as a partition of another.
+boolean implied() { return name.isEmpty(); }
+
+Table dropped() {
       return new Table(id, name, false, true);
     }
 
