@@ -202,18 +202,31 @@ class FeedIT {
         .hasMessageContaining("other tables or keys");
   }
 
-  @Test void aFeedOfAPartitionedTableFollowsItsPartitions() {
-sql.update("CREATE TABLE log (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE log1 PARTITION OF log FOR VALUES IN (1); CREATE TABLE log2 (id int PRIMARY KEY); INSERT INTO log VALUES (1); INSERT INTO log2 VALUES (2)");
-FeedSpec spec = FeedSpec.tables("log").withInitialScan().progress(Duration.ofMillis(50));
-String position;
-try (Feed feed = client.feed(spec)) { assertThat(upToNow(feed)).containsExactly("read log1 {\"id\":1} to {\"id\":1}"); position = feed.position(); }
-sql.update("ALTER TABLE log ATTACH PARTITION log2 DEFAULT");
-sql.update("UPDATE log SET id = 3 WHERE id = 1");
-sql.update("ALTER TABLE log DETACH PARTITION log1");
-sql.update("INSERT INTO log1 VALUES (9)");
-try (Feed feed = client.feed(spec.from(position))) { assertThat(upToNow(feed)).containsExactly("read log2 {\"id\":2} to {\"id\":2}", "delete log1 {\"id\":1}", "insert log2 {\"id\":3} to {\"id\":3}", "drop log1"); } }
+  @Test
+  void aFeedOfAPartitionedTableFollowsItsPartitions() {
+    sql.update(
+        "CREATE TABLE log (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE log1 PARTITION OF log FOR VALUES IN (1); CREATE TABLE log2 (id int PRIMARY KEY); INSERT INTO log VALUES (1); INSERT INTO log2 VALUES (2)");
+    FeedSpec spec = FeedSpec.tables("log").withInitialScan().progress(Duration.ofMillis(50));
+    String position;
+    try (Feed feed = client.feed(spec)) {
+      assertThat(upToNow(feed)).containsExactly("read log1 {\"id\":1} to {\"id\":1}");
+      position = feed.position();
+    }
+    sql.update("ALTER TABLE log ATTACH PARTITION log2 DEFAULT");
+    sql.update("UPDATE log SET id = 3 WHERE id = 1");
+    sql.update("ALTER TABLE log DETACH PARTITION log1");
+    sql.update("INSERT INTO log1 VALUES (9)");
+    try (Feed feed = client.feed(spec.from(position))) {
+      assertThat(upToNow(feed))
+          .containsExactly(
+              "read log2 {\"id\":2} to {\"id\":2}",
+              "delete log1 {\"id\":1}",
+              "insert log2 {\"id\":3} to {\"id\":3}",
+              "drop log1");
+    }
+  }
 
-private FeedBatch first(FeedSpec spec) {
+  private FeedBatch first(FeedSpec spec) {
     try (Feed feed = client.feed(spec)) {
       return next(feed);
     }

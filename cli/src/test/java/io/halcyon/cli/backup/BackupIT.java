@@ -315,24 +315,28 @@ class BackupIT {
     }
   }
 
-  @Test void aPartitionedTableComesWithItsPartitions() throws Exception {
-try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
-sql(own, "CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)");
-Path backup = directory.resolve("partitions");
-assertThat(halcyon("backup", "create", router(own), "--to=" + backup).code()).isZero();
-for (String[] choice : new String[][] {{}, {"--table=t"}}) {
- sql(own, "DROP TABLE t");
- assertThat(restore(own, backup, choice).err()).isEmpty();
- sql(own, "INSERT INTO t VALUES (1), (4) ON CONFLICT ON CONSTRAINT t_pkey DO NOTHING");
- assertThat(sql(own, "SELECT sum(id), (SELECT sum(id) FROM rest) FROM t")).isEqualTo("7,6");
-}
-sql(own, "DROP TABLE t");
-assertThat(restore(own, backup, "--table=t1").err()).isEmpty();
-sql(own, "INSERT INTO t1 VALUES (5)");
-assertThat(sql(own, "SELECT sum(id) FROM t1")).isEqualTo("6");
-} }
+  @Test
+  void aPartitionedTableComesWithItsPartitions() throws Exception {
+    try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
+      sql(
+          own,
+          "CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)");
+      Path backup = directory.resolve("partitions");
+      assertThat(halcyon("backup", "create", router(own), "--to=" + backup).code()).isZero();
+      for (String[] choice : new String[][] {{}, {"--table=t"}}) {
+        sql(own, "DROP TABLE t");
+        assertThat(restore(own, backup, choice).err()).isEmpty();
+        sql(own, "INSERT INTO t VALUES (1), (4) ON CONFLICT ON CONSTRAINT t_pkey DO NOTHING");
+        assertThat(sql(own, "SELECT sum(id), (SELECT sum(id) FROM rest) FROM t")).isEqualTo("7,6");
+      }
+      sql(own, "DROP TABLE t");
+      assertThat(restore(own, backup, "--table=t1").err()).isEmpty();
+      sql(own, "INSERT INTO t1 VALUES (5)");
+      assertThat(sql(own, "SELECT sum(id) FROM t1")).isEqualTo("6");
+    }
+  }
 
-@Test
+  @Test
   void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {

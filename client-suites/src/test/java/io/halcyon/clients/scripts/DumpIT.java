@@ -114,27 +114,37 @@ class DumpIT {
     }
   }
 
-  @Test void aPartitionedSchemaComesFromPostgresqlAndGoesBack(@TempDir Path directory, @TempDir Path data) throws IOException {
-try (EmbeddedCluster cluster = start(); LocalPostgres postgres = LocalPostgres.start(data)) {
- String ours = cluster.routerPostgresAddress(); String theirs = postgres.address();
- Path contents = SCHEMA.resolveSibling("partitioned-contents.sql");
- run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
- script(theirs, SCHEMA.resolveSibling("partitioned.sql"));
- String expected = script(theirs, contents);
- String definitions = run(theirs, "pg_dump", "--schema-only");
+  @Test
+  void aPartitionedSchemaComesFromPostgresqlAndGoesBack(@TempDir Path directory, @TempDir Path data)
+      throws IOException {
+    try (EmbeddedCluster cluster = start();
+        LocalPostgres postgres = LocalPostgres.start(data)) {
+      String ours = cluster.routerPostgresAddress();
+      String theirs = postgres.address();
+      Path contents = SCHEMA.resolveSibling("partitioned-contents.sql");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, SCHEMA.resolveSibling("partitioned.sql"));
+      String expected = script(theirs, contents);
+      String definitions = run(theirs, "pg_dump", "--schema-only");
 
- script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
- assertThat(script(ours, contents)).isEqualTo(expected);
- assertThat(psql(cluster, "\\d+ event_new")).contains("Partition of: event FOR VALUES FROM (", "Partition key: LIST (region)", "Partitions: event_eu FOR VALUES IN ('eu', 'l''autre')");
+      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
+      assertThat(script(ours, contents)).isEqualTo(expected);
+      assertThat(psql(cluster, "\\d+ event_new"))
+          .contains(
+              "Partition of: event FOR VALUES FROM (",
+              "Partition key: LIST (region)",
+              "Partitions: event_eu FOR VALUES IN ('eu', 'l''autre')");
 
- run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
- run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
- script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
- assertThat(script(theirs, contents)).isEqualTo(expected);
- assertThat(unguarded(run(theirs, "pg_dump", "--schema-only"))).isEqualTo(unguarded(definitions));
-} }
+      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
+      assertThat(script(theirs, contents)).isEqualTo(expected);
+      assertThat(unguarded(run(theirs, "pg_dump", "--schema-only")))
+          .isEqualTo(unguarded(definitions));
+    }
+  }
 
-private static String script(String address, Path file) {
+  private static String script(String address, Path file) {
     return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
   }
 

@@ -81,9 +81,11 @@ final class Feed {
     this.rights = rights;
     this.changes = new Changes(request.getBefore(), owner.storage());
     this.openedAt = owner.engine().now();
-    Position given = beginning(); FedSchema schema = schemaAt(given.schemaAt(VERSION), null);
-// Partitions need no privileges of their own, so a client's list of them is not trusted.
-this.position = given.withPartitions(schema.catalog(), request.getInitialScan()); this.tables = new FedTables(schema, position);
+    Position given = beginning();
+    FedSchema schema = schemaAt(given.schemaAt(VERSION), null);
+    // Partitions need no privileges of their own, so a client's list of them is not trusted.
+    this.position = given.withPartitions(schema.catalog(), request.getInitialScan());
+    this.tables = new FedTables(schema, position);
     rights.require(position, tables.schema());
   }
 
@@ -293,7 +295,8 @@ this.position = given.withPartitions(schema.catalog(), request.getInitialScan())
   ///
   /// @return whether other keys are to be watched from now on
   private boolean schemaChanges(long at) {
-    FedSchema schema = schemaAt(at, tables.schema()); FedTables later = new FedTables(schema, position.withPartitions(schema.catalog(), true));
+    FedSchema schema = schemaAt(at, tables.schema());
+    FedTables later = new FedTables(schema, position.withPartitions(schema.catalog(), true));
     FedTables.Changed changed = tables.changed(later, position, at);
     boolean others = !changed.position().sources().equals(position.sources());
     tables = later;

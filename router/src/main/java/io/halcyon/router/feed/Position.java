@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   private static final int SOURCES_MAX = 100;
 
-/// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
-private static final int WITH_PARTITIONS_MAX = 999;
+  /// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
+  private static final int WITH_PARTITIONS_MAX = 999;
 
   Position {
     sources = List.copyOf(sources);
@@ -59,11 +59,22 @@ private static final int WITH_PARTITIONS_MAX = 999;
 
   /// @throws HalcyonException if a feed may not have so many sources, or keys so long
   static void requireBounds(List<Source> sources) {
-    long asked = sources.stream().filter(each -> !(each instanceof Source.Table table && table.implied())).count(); if (asked == 0 || asked > SOURCES_MAX) {
+    long asked =
+        sources.stream()
+            .filter(each -> !(each instanceof Source.Table table && table.implied()))
+            .count();
+    if (asked == 0 || asked > SOURCES_MAX) {
       throw new HalcyonException(
           new Failure.Invalid(
               "a feed follows 1 to %d tables and prefixes of keys, not %d"
-                  .formatted(SOURCES_MAX, asked))); } if (sources.size() > WITH_PARTITIONS_MAX) { throw new HalcyonException(new Failure.Invalid("a feed follows at most %d tables and partitions, not %d".formatted(WITH_PARTITIONS_MAX, sources.size()))); }
+                  .formatted(SOURCES_MAX, asked)));
+    }
+    if (sources.size() > WITH_PARTITIONS_MAX) {
+      throw new HalcyonException(
+          new Failure.Invalid(
+              "a feed follows at most %d tables and partitions, not %d"
+                  .formatted(WITH_PARTITIONS_MAX, sources.size())));
+    }
     for (Source source : sources) {
       if (source instanceof Source.Pairs pairs && pairs.key().size() > StoredKey.KEY_BYTES_MAX) {
         throw new HalcyonException(
@@ -84,7 +95,8 @@ private static final int WITH_PARTITIONS_MAX = 999;
 
   /// @throws HalcyonException if a request that comes with this position asks for something else
   void requireSame(FollowRequest request) {
-    List<String> names = tables().stream().filter(table -> !table.implied()).map(Source.Table::name).toList();
+    List<String> names =
+        tables().stream().filter(table -> !table.implied()).map(Source.Table::name).toList();
     List<ByteString> own =
         sources.stream()
             .filter(Source.Pairs.class::isInstance)
@@ -167,19 +179,24 @@ private static final int WITH_PARTITIONS_MAX = 999;
         scanned);
   }
 
-/// Returns it with exactly the leaf partitions that the tables asked for have in a catalog.
-///
-/// @param unread whether those that it did not have are to be scanned
-Position withPartitions(CatalogSnapshot catalog, boolean unread) {
- Set<Integer> leaves = new LinkedHashSet<>();
- for (Source.Table source : tables()) {
-  if (!source.implied() && !source.gone() && catalog.find(source.id()) instanceof TableDescriptor table) { catalog.partitions().leaves(table).forEach(leaf -> leaves.add(leaf.id())); }
- }
- List<Source> all = new ArrayList<>(sources);
- all.removeIf(source -> source instanceof Source.Table table && table.implied() && !leaves.contains(table.id()));
- tables().forEach(table -> leaves.remove(table.id()));
- leaves.forEach(id -> all.add(Source.Table.ofPartition(id, unread)));
- requireBounds(all);
- return new Position(cursor, all, scanned);
-}
+  /// Returns it with exactly the leaf partitions that the tables asked for have in a catalog.
+  ///
+  /// @param unread whether those that it did not have are to be scanned
+  Position withPartitions(CatalogSnapshot catalog, boolean unread) {
+    Set<Integer> leaves = new LinkedHashSet<>();
+    for (Source.Table source : tables()) {
+      if (!source.implied()
+          && !source.gone()
+          && catalog.find(source.id()) instanceof TableDescriptor table) {
+        catalog.partitions().leaves(table).forEach(leaf -> leaves.add(leaf.id()));
+      }
+    }
+    List<Source> all = new ArrayList<>(sources);
+    all.removeIf(source ->
+        source instanceof Source.Table table && table.implied() && !leaves.contains(table.id()));
+    tables().forEach(table -> leaves.remove(table.id()));
+    leaves.forEach(id -> all.add(Source.Table.ofPartition(id, unread)));
+    requireBounds(all);
+    return new Position(cursor, all, scanned);
+  }
 }

@@ -22,12 +22,16 @@ sealed interface Source {
     }
 
     /// Returns a leaf partition that is followed because an ancestor was asked for.
-static Table ofPartition(int id, boolean unread) { return new Table(id, "", unread, false); }
+    static Table ofPartition(int id, boolean unread) {
+      return new Table(id, "", unread, false);
+    }
 
-/// Returns whether it is followed only as a partition of another.
-boolean implied() { return name.isEmpty(); }
+    /// Returns whether it is followed only as a partition of another.
+    boolean implied() {
+      return name.isEmpty();
+    }
 
-Table dropped() {
+    Table dropped() {
       return new Table(id, name, false, true);
     }
 

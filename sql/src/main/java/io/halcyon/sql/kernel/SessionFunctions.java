@@ -102,8 +102,10 @@ final class SessionFunctions {
             Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
-// There are no objects of these kinds.
-for (String definition : List.of(            "pg_get_statisticsobjdef",
+    // There are no objects of these kinds.
+    for (String definition :
+        List.of(
+            "pg_get_statisticsobjdef",
             "pg_get_statisticsobjdef_columns",
             "pg_get_statisticsobjdef_expressions")) {
       table.any(definition, (_, _) -> null);

@@ -85,7 +85,12 @@ final class IndexMaker {
                   reindex.name().last(),
                   reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
     }
-schema.snapshot().partitions().descendants(table).forEach(each -> schema.rowsOf(each).rewrite());    RowPlan plan = schema.rowsOf(table);
+    schema
+        .snapshot()
+        .partitions()
+        .descendants(table)
+        .forEach(each -> schema.rowsOf(each).rewrite());
+    RowPlan plan = schema.rowsOf(table);
     table.indexes().stream()
         .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
         .findAny()

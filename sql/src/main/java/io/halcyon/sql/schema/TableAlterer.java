@@ -55,7 +55,9 @@ final class TableAlterer {
     if (alter.actions().getFirst() instanceof AlterAction.AttachPartition attach
         && attach.bound() == null) {
       new PartitionIndexes(schema).attach(alter.name(), attach.partition());
- return tag; }     if (new IndexHints(schema).accept(alter)) {
+      return tag;
+    }
+    if (new IndexHints(schema).accept(alter)) {
       return tag;
     }
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {

@@ -106,9 +106,16 @@ final class PgOperatorClasses {
   }
 
   /// Returns the OID of the class that compares a part of a partition key; 0 if there is none.
-static long ofPartitionKey(SqlType type) { return Known.ALL.stream().filter(each -> each.method() == BTREE && each.isDefault() && each.type() == inputType(type).oid()).mapToLong(Entry::oid).findFirst().orElse(0); }
+  static long ofPartitionKey(SqlType type) {
+    return Known.ALL.stream()
+        .filter(each ->
+            each.method() == BTREE && each.isDefault() && each.type() == inputType(type).oid())
+        .mapToLong(Entry::oid)
+        .findFirst()
+        .orElse(0);
+  }
 
-/// Returns the OID of the operator by which an index compares two types; 0 if there is none.
+  /// Returns the OID of the operator by which an index compares two types; 0 if there is none.
   static long operator(String symbol, SqlType left, SqlType right) {
     Operator exact = Operators.exact(symbol, inputType(left), inputType(right));
     Operator found =

@@ -42,7 +42,11 @@ final class PgPartitions {
                     "partattrs",
                     PgConstraints.vector(
                         Types.INT2, Lists.map(key.parts(), IndexDescriptor.Part::column)))
-                .set("partclass", PgConstraints.vector(Types.OID, Lists.map(key.typesIn(table), PgOperatorClasses::ofPartitionKey)))
+                .set(
+                    "partclass",
+                    PgConstraints.vector(
+                        Types.OID,
+                        Lists.map(key.typesIn(table), PgOperatorClasses::ofPartitionKey)))
                 .set(
                     "partcollation",
                     PgConstraints.vector(

@@ -35,8 +35,16 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
     table.checks().forEach(this::check);
     table.foreignKeys().forEach(this::foreignKey);
     table.triggers().forEach(this::trigger);
-    table.security().policies().forEach(this::policy); if (table.partition() != null) { graph.add(RELATION.at(table.id()), RELATION.at(table.parent()), AUTOMATIC); }
-if (table.partitionKey() != null) { table.partitionKey().texts().stream().flatMap(text -> references(text).stream()).filter(each -> each.column() == 0).forEach(each -> graph.needs(RELATION.at(table.id()), each)); }
+    table.security().policies().forEach(this::policy);
+    if (table.partition() != null) {
+      graph.add(RELATION.at(table.id()), RELATION.at(table.parent()), AUTOMATIC);
+    }
+    if (table.partitionKey() != null) {
+      table.partitionKey().texts().stream()
+          .flatMap(text -> references(text).stream())
+          .filter(each -> each.column() == 0)
+          .forEach(each -> graph.needs(RELATION.at(table.id()), each));
+    }
   }
 
   private Set<ObjectAddress> references(String text) {

@@ -179,9 +179,14 @@ final class PartitionedScan {
     ColumnMapping mapping = new ColumnMapping(table, partition);
     TableAccess own = mapping.toPartition(wanted, catalog);
     ShardWork ownWork = workIn(mapping, work);
-boolean approximate = Objects.requireNonNull(table.indexNumbered(path.index())).vector() != null;
-AccessPath nearest = approximate && ownWork.ranking() != null ? tables.nearestPath(own, ownWork.ranking()) : null;
-return new Widened(tables.open(own, nearest == null ? pathIn(mapping, own, path) : nearest, ownWork, context),
+    boolean approximate =
+        Objects.requireNonNull(table.indexNumbered(path.index())).vector() != null;
+    AccessPath nearest =
+        approximate && ownWork.ranking() != null
+            ? tables.nearestPath(own, ownWork.ranking())
+            : null;
+    return new Widened(
+        tables.open(own, nearest == null ? pathIn(mapping, own, path) : nearest, ownWork, context),
         mapping,
         wanted.columns());
   }

@@ -444,7 +444,8 @@ public final class StoredTables implements Tables {
     TableLayout layout = layouts.apply(access.relation().id());
     if (layout.table().partitioned()) {
       return new PartitionedScan(this, layout, access).open(path, work, context);
-}    Ranking ranking = work.ranking();
+    }
+    Ranking ranking = work.ranking();
     if (ranking != null && layout.indexNumbered(path.index()).index().vector() != null) {
       return new VectorScan(
           transaction,

@@ -44,8 +44,7 @@ class PartitionedTablesTest {
   @Test
   void aBulkLoadChecksBounds() {
     assertThat(
-            sql
-                .ask("truncate rest; insert into rest select generate_series(15000, 9, -1)")
+            sql.ask("truncate rest; insert into rest select generate_series(15000, 9, -1)")
                 .lines()
                 .toString())
         .contains("23514");

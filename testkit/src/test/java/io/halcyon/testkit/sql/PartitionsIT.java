@@ -22,11 +22,14 @@ class PartitionsIT {
 
   PartitionsIT(EmbeddedCluster cluster) throws SQLException {
     String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon";
-    one = new JdbcSession(url); two = new JdbcSession(url);
+    one = new JdbcSession(url);
+    two = new JdbcSession(url);
   }
 
-  @BeforeEach void table() {
-    one.ok("""
+  @BeforeEach
+  void table() {
+    one.ok(
+        """
         DROP TABLE IF EXISTS job, job_a, loose;
         CREATE TABLE loose (id int, queue text, n int);
         CREATE TABLE job (id int, queue text, n int) PARTITION BY LIST (queue);
@@ -37,9 +40,14 @@ class PartitionsIT {
         """);
   }
 
-  @AfterEach void close() throws SQLException { one.close(); two.close(); }
+  @AfterEach
+  void close() throws SQLException {
+    one.close();
+    two.close();
+  }
 
-  @Test void workersSkipEachOthersRowsAndRecheckAfterAWait() throws Exception {
+  @Test
+  void workersSkipEachOthersRowsAndRecheckAfterAWait() throws Exception {
     String fetch = BEGIN + "SELECT id FROM job ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED";
     assertThat(one.run(fetch)).isEqualTo("1 2");
     assertThat(two.run(fetch)).isEqualTo("3 4");
@@ -50,7 +58,8 @@ class PartitionsIT {
     assertThat(two.run("COMMIT; SELECT n FROM job ORDER BY id")).isEqualTo("11 11 1 1");
   }
 
-  @Test void anUpdateOfARowThatHasMovedFailsInsteadOfBeingLost() throws Exception {
+  @Test
+  void anUpdateOfARowThatHasMovedFailsInsteadOfBeingLost() throws Exception {
     one.ok(BEGIN + "UPDATE job SET queue = 'b' WHERE id = 1");
     two.ok(BEGIN + "SELECT 1");
     CompletableFuture<String> waiting = two.startWaiting("UPDATE job SET n = n + 1 WHERE id = 1");
@@ -58,19 +67,24 @@ class PartitionsIT {
     if (waiting.get().equals("1")) {
       // The statement was run again, and has found the row in its new partition.
       assertThat(two.run("SELECT queue || n FROM job WHERE id = 1")).isEqualTo("b1");
-    } else { assertThat(waiting.get()).isEqualTo("!40001"); }
+    } else {
+      assertThat(waiting.get()).isEqualTo("!40001");
+    }
   }
-
 
   /// DDL that holds a row lock goes ahead without its metadata locks, so only validation is left.
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-      job      | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
-      job_rest | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
-      loose    | z | ALTER TABLE job ATTACH PARTITION loose FOR VALUES IN ('c')
-      job      | a | ALTER TABLE job DETACH PARTITION job_a
-      job      | a | DROP TABLE job_a
-      """)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          job      | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
+          job_rest | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
+          loose    | z | ALTER TABLE job ATTACH PARTITION loose FOR VALUES IN ('c')
+          job      | a | ALTER TABLE job DETACH PARTITION job_a
+          job      | a | DROP TABLE job_a
+          """)
   void aWriterCannotCommitByTheOldBounds(String table, String queue, String ddl) {
     two.ok("CREATE TABLE IF NOT EXISTS held AS SELECT 1 AS id");
     one.ok(BEGIN + "INSERT INTO %s VALUES (5, '%s')".formatted(table, queue));
