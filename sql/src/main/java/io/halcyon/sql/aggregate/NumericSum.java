@@ -2,6 +2,7 @@ package io.halcyon.sql.aggregate;
 
 import io.halcyon.sql.kernel.NumericArithmetic;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Vector;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,25 @@ final class NumericSum implements Accumulator {
 
   @Override
   public void add(@Nullable Object[] arguments) {
-    if (arguments[0] instanceof Numeric value) {
+    include(arguments[0]);
+  }
+
+  @Override
+  public void addAll(Vector[] arguments, int rows) {
+    for (int row = 0; row < rows; row++) {
+      include(arguments[0].get(row));
+    }
+  }
+
+  @Override
+  public void addSome(Vector[] arguments, int[] rows, int chosen) {
+    for (int i = 0; i < chosen; i++) {
+      include(arguments[0].get(rows[i]));
+    }
+  }
+
+  private void include(@Nullable Object argument) {
+    if (argument instanceof Numeric value) {
       count++;
       sum = NumericArithmetic.add(sum, value);
     }

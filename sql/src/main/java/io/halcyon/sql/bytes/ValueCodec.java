@@ -123,10 +123,17 @@ public final class ValueCodec {
       out.octet(numeric.isNan() ? 3 : numeric.signum() > 0 ? 1 : 2);
       return;
     }
-    BigDecimal decimal = numeric.decimal();
     out.octet(FINITE);
-    out.unsigned(decimal.scale());
-    out.bytes(decimal.unscaledValue().toByteArray());
+    out.unsigned(numeric.scale());
+    if (!numeric.isCompact()) {
+      out.bytes(numeric.decimal().unscaledValue().toByteArray());
+      return;
+    }
+    long digits = numeric.unscaled();
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(digits < 0 ? ~digits : digits);
+    for (int shift = bits / Byte.SIZE * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+      out.octet((int) (digits >> shift));
+    }
   }
 
   private static void array(SqlArray array, ByteSink out) {
@@ -232,7 +239,14 @@ public final class ValueCodec {
     return switch (in.octet()) {
       case FINITE -> {
         int scale = (int) in.unsigned();
-        yield Numeric.of(new BigDecimal(new BigInteger(in.rest()), scale));
+        if (in.remaining() > Long.BYTES) {
+          yield Numeric.of(new BigDecimal(new BigInteger(in.rest()), scale));
+        }
+        long digits = (byte) in.octet();
+        while (in.remaining() > 0) {
+          digits = (digits << Byte.SIZE) | in.octet();
+        }
+        yield Numeric.of(digits, scale);
       }
       case 1 -> Numeric.INFINITY;
       case 2 -> Numeric.MINUS_INFINITY;

@@ -10,6 +10,11 @@ public final class NumericArithmetic {
   private NumericArithmetic() {}
 
   public static Numeric add(Numeric a, Numeric b) {
+    Numeric sum = a.compactSum(b);
+    return sum == null ? addLarge(a, b) : sum;
+  }
+
+  private static Numeric addLarge(Numeric a, Numeric b) {
     if (a.isFinite() && b.isFinite()) {
       return Numeric.of(Decimals.checked(a.decimal().add(b.decimal())));
     }
@@ -24,6 +29,11 @@ public final class NumericArithmetic {
   }
 
   public static Numeric multiply(Numeric a, Numeric b) {
+    Numeric product = a.compactProduct(b);
+    return product == null ? multiplyLarge(a, b) : product;
+  }
+
+  private static Numeric multiplyLarge(Numeric a, Numeric b) {
     if (a.isFinite() && b.isFinite()) {
       BigDecimal product = Decimals.checked(a.decimal().multiply(b.decimal()));
       return Numeric.of(

@@ -18,9 +18,9 @@ final class NumericFunctions {
   private NumericFunctions() {}
 
   static void define(KernelTable table) {
-    table.two("numeric_add", NumericArithmetic::add);
-    table.two("numeric_sub", (Numeric a, Numeric b) -> NumericArithmetic.add(a, b.negate()));
-    table.two("numeric_mul", NumericArithmetic::multiply);
+    table.vectors("numeric_add", new NumericKernel(NumericArithmetic::add));
+    table.vectors("numeric_sub", new NumericKernel(NumericArithmetic::subtract));
+    table.vectors("numeric_mul", new NumericKernel(NumericArithmetic::multiply));
     table.two("numeric_div", NumericArithmetic::divide);
     table.two("numeric_mod", NumericArithmetic::modulo);
     table.two("numeric_div_trunc", NumericArithmetic::divideToInteger);

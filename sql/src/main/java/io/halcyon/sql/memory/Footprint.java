@@ -77,7 +77,7 @@ public final class Footprint {
   }
 
   private static long digits(Numeric number) {
-    return number.isFinite() ? number.decimal().precision() / 2 : 0;
+    return number.isFinite() && !number.isCompact() ? number.decimal().precision() / 2 : 0;
   }
 
   private static long of(Json json) {

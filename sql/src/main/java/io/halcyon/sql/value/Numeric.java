@@ -2,42 +2,113 @@ package io.halcyon.sql.value;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A value of type `numeric`: a decimal number with a display scale, `NaN`, or an infinity.
 ///
 /// Equal, and of the same hash, are those of equal value whatever their scale; `NaN` is equal to
 /// itself and above everything. The scale is never negative.
+///
+/// A number whose digits fit a `long` is *compact*: it has no `BigDecimal`.
 public final class Numeric implements Comparable<Numeric> {
-  public static final Numeric NAN = new Numeric(null, 2);
-  public static final Numeric INFINITY = new Numeric(null, 1);
-  public static final Numeric MINUS_INFINITY = new Numeric(null, -1);
-  public static final Numeric ZERO = new Numeric(BigDecimal.ZERO, 0);
-  public static final Numeric ONE = new Numeric(BigDecimal.ONE, 0);
+  public static final Numeric NAN = new Numeric(0, 0, null, 2);
+  public static final Numeric INFINITY = new Numeric(0, 0, null, 1);
+  public static final Numeric MINUS_INFINITY = new Numeric(0, 0, null, -1);
+  public static final Numeric ZERO = of(0);
+  public static final Numeric ONE = of(1);
 
-  private final @Nullable BigDecimal decimal;
+  private static final int COMPACT_SCALE_MAX = 18;
+
+  /// Stands for digits that do not fit; no compact number has it.
+  private static final long OVERFLOW = Long.MIN_VALUE;
+
+  private static final long[] POWERS_OF_TEN =
+      LongStream.iterate(1, power -> 10 * power).limit(COMPACT_SCALE_MAX + 1).toArray();
+
+  private final long unscaled;
+  private final int scale;
+  private final @Nullable BigDecimal large;
   // the order among numbers: -1, 0 for all finite ones, 1, 2
   private final int rank;
 
-  private Numeric(@Nullable BigDecimal decimal, int rank) {
-    this.decimal = decimal;
+  private Numeric(long unscaled, int scale, @Nullable BigDecimal large, int rank) {
+    this.unscaled = unscaled;
+    this.scale = scale;
+    this.large = large;
     this.rank = rank;
   }
 
   public static Numeric of(BigDecimal decimal) {
-    return new Numeric(decimal.scale() < 0 ? decimal.setScale(0) : decimal, 0);
+    BigDecimal plain = decimal.scale() < 0 ? decimal.setScale(0) : decimal;
+    BigInteger digits = plain.unscaledValue();
+    return digits.bitLength() < Long.SIZE && fits(digits.longValue(), plain.scale())
+        ? new Numeric(digits.longValue(), plain.scale(), null, 0)
+        : new Numeric(0, plain.scale(), plain, 0);
   }
 
   public static Numeric of(long value) {
-    return new Numeric(BigDecimal.valueOf(value), 0);
+    return of(value, 0);
+  }
+
+  /// Returns `unscaled / 10^scale`.
+  public static Numeric of(long unscaled, int scale) {
+    return fits(unscaled, scale)
+        ? new Numeric(unscaled, scale, null, 0)
+        : of(BigDecimal.valueOf(unscaled, scale));
   }
 
   public static Numeric of(BigInteger value) {
-    return new Numeric(new BigDecimal(value), 0);
+    return of(new BigDecimal(value));
+  }
+
+  private static boolean fits(long unscaled, int scale) {
+    return unscaled != OVERFLOW && scale >= 0 && scale <= COMPACT_SCALE_MAX;
+  }
+
+  public boolean isCompact() {
+    return rank == 0 && large == null;
+  }
+
+  /// Returns the digits of a compact number.
+  public long unscaled() {
+    return unscaled;
+  }
+
+  /// Returns the display scale of a finite number.
+  public int scale() {
+    return scale;
+  }
+
+  /// Returns the sum; null if it cannot be computed in a `long`.
+  public @Nullable Numeric compactSum(Numeric other) {
+    int common = Math.max(scale, other.scale);
+    long a = unscaledAt(common);
+    long b = other.unscaledAt(common);
+    long sum = a + b;
+    return a == OVERFLOW || b == OVERFLOW || ((a ^ sum) & (b ^ sum)) < 0 ? null : of(sum, common);
+  }
+
+  /// Returns the product; null if it cannot be computed in a `long`.
+  public @Nullable Numeric compactProduct(Numeric other) {
+    long product = isCompact() && other.isCompact() ? product(unscaled, other.unscaled) : OVERFLOW;
+    return product == OVERFLOW ? null : of(product, scale + other.scale);
+  }
+
+  private long unscaledAt(int larger) {
+    if (!isCompact() || larger > COMPACT_SCALE_MAX) {
+      return OVERFLOW;
+    }
+    return larger == scale ? unscaled : product(unscaled, POWERS_OF_TEN[larger - scale]);
+  }
+
+  private static long product(long a, long b) {
+    long low = a * b;
+    return Math.multiplyHigh(a, b) == low >> (Long.SIZE - 1) ? low : OVERFLOW;
   }
 
   public boolean isFinite() {
-    return decimal != null;
+    return rank == 0;
   }
 
   public boolean isNan() {
@@ -50,20 +121,23 @@ public final class Numeric implements Comparable<Numeric> {
 
   /// Returns the number; only of what is finite.
   public BigDecimal decimal() {
-    if (decimal == null) {
+    if (!isFinite()) {
       throw new IllegalStateException("not finite: " + this);
     }
-    return decimal;
+    return large == null ? BigDecimal.valueOf(unscaled, scale) : large;
   }
 
   /// Returns -1, 0 or 1; 1 for `NaN`.
   public int signum() {
-    return decimal != null ? decimal.signum() : Math.min(rank, 1);
+    if (large != null) {
+      return large.signum();
+    }
+    return isFinite() ? Long.signum(unscaled) : Math.min(rank, 1);
   }
 
   public Numeric negate() {
-    if (decimal != null) {
-      return new Numeric(decimal.negate(), 0);
+    if (isFinite()) {
+      return large == null ? of(-unscaled, scale) : of(large.negate());
     }
     return switch (rank) {
       case 1 -> MINUS_INFINITY;
@@ -73,8 +147,8 @@ public final class Numeric implements Comparable<Numeric> {
   }
 
   public double doubleValue() {
-    if (decimal != null) {
-      return decimal.doubleValue();
+    if (isFinite()) {
+      return decimal().doubleValue();
     }
     return switch (rank) {
       case 1 -> Double.POSITIVE_INFINITY;
@@ -85,8 +159,13 @@ public final class Numeric implements Comparable<Numeric> {
 
   @Override
   public int compareTo(Numeric other) {
-    if (decimal != null && other.decimal != null) {
-      return decimal.compareTo(other.decimal);
+    if (isFinite() && other.isFinite()) {
+      int common = Math.max(scale, other.scale);
+      long a = unscaledAt(common);
+      long b = other.unscaledAt(common);
+      return a == OVERFLOW || b == OVERFLOW
+          ? decimal().compareTo(other.decimal())
+          : Long.compare(a, b);
     }
     return Integer.compare(rank, other.rank);
   }
@@ -98,14 +177,14 @@ public final class Numeric implements Comparable<Numeric> {
 
   @Override
   public int hashCode() {
-    return decimal == null ? rank : decimal.stripTrailingZeros().hashCode();
+    return isFinite() ? decimal().stripTrailingZeros().hashCode() : rank;
   }
 
   /// Returns PostgreSQL's text.
   @Override
   public String toString() {
-    if (decimal != null) {
-      return decimal.toPlainString();
+    if (isFinite()) {
+      return decimal().toPlainString();
     }
     return switch (rank) {
       case 1 -> "Infinity";
