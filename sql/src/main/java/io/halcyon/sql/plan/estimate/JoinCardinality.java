@@ -4,8 +4,10 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Call;
 import io.halcyon.sql.bind.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinGraph;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,12 +43,34 @@ public final class JoinCardinality {
             });
     this.members =
         Lists.map(graph.classes(), each -> Lists.map(each, member -> all.column(member.column())));
-    this.edges = Lists.map(graph.edges(), edge -> selectivity(edge.predicate(), all));
+    this.edges =
+        Lists.map(
+            graph.edges(),
+            edge -> Math.min(1, selectivity(edge.predicate(), all) / alreadyCounted(edge)));
     for (long later = 2; later <= graph.all() && members.size() > 1; later <<= 1) {
       for (long earlier = 1; earlier < later; earlier <<= 1) {
         correlate(earlier, later);
       }
     }
+  }
+
+  /// Returns the selectivity of the predicates that were inferred from an `OR` for single inputs,
+  /// whose rows reflect them. They have the position of that `OR`.
+  private double alreadyCounted(JoinGraph.Edge edge) {
+    double counted = 1;
+    for (int i = 0; i < inputs.size() && edge.predicate() instanceof BoundExpression.Or or; i++) {
+      if ((edge.inputs() >> i & 1) != 0
+          && graph.inputs().get(i).query() instanceof BoundQuery.Filter filter) {
+        counted *=
+            inputs
+                .get(i)
+                .selectivity(
+                    Lists.filter(
+                        Conjuncts.of(filter.condition()),
+                        each -> each instanceof BoundExpression.Or && each.at().equals(or.at())));
+      }
+    }
+    return Math.max(counted, Double.MIN_NORMAL);
   }
 
   private void correlate(long earlier, long later) {
