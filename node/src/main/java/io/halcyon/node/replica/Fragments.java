@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
@@ -17,24 +18,29 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.LocalEntries;
 import io.halcyon.sql.table.MultiRangeFragment;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
 ///
-/// Whoever asks has read the range at the timestamp as a transaction, here or at an earlier leader.
-/// So nothing is written there at or below it any more (C1, T1), but for intents that were laid
-/// before: as long as there are any, the answer names them, and nothing is evaluated. What is left
-/// is the same for all times, and is read without the participant. The intents of an ended bulk
-/// transaction are merged in instead ({@link MergedWalk}).
+/// Whoever asks has read the range, and those of colocated joins, at the timestamp as a
+/// transaction, here or at an earlier leader. So nothing is written there at or below it any more
+/// (C1, T1), but for intents that were laid before: as long as there are any, the answer names
+/// them, and nothing is evaluated. What is left is the same for all times, and is read without the
+/// participant. The intents of an ended bulk transaction are merged in instead ({@link
+/// MergedWalk}).
 ///
 /// Calls block on the store. Thread-safe.
 final class Fragments {
@@ -93,30 +99,13 @@ final class Fragments {
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
     requireCovered(readAt);
-    List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
-    BiFunction<List<KeyRange>, Rows, WalkEnd> walk = (ranges, rows) -> walk(ranges, readAt, rows);
-    Span span = new Span(new Key(start), new Key(end));
-    IntentIndex index = replica.intentIndex();
-    if (!blocking.isEmpty() && index != null && index.isResolving(span)) {
-      MergedWalk merged = new MergedWalk(replica, index, span, readAt);
-      blocking =
-          merged.blocking().stream()
-              .limit(Exports.BLOCKING_MAX)
-              .map(key -> ByteString.copyFrom(key.bytes()))
-              .toList();
-      walk = (_, rows) -> merged.walk(rows);
-    }
-    if (!blocking.isEmpty()) {
-      reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
-      return;
-    }
     Wanted wanted =
         new Wanted(
             ownership,
             request.getFirstsCount() == 0
                 ? null
                 : Rings.tokens(request.getFirstsList(), request.getLastsList()));
-    Evaluated evaluated = evaluate(request, walk, wanted, deadlineNanos);
+    Evaluated evaluated = evaluate(request, wanted, deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -153,23 +142,29 @@ final class Fragments {
   /// @param shown the greatest timestamp that the answer depends on
   private record Evaluated(byte[] answer, long shown) {}
 
-  private Evaluated evaluate(
-      ShardFragmentRequest request,
-      BiFunction<List<KeyRange>, Rows, WalkEnd> walk,
-      Wanted wanted,
-      long deadlineNanos) {
+  private Evaluated evaluate(ShardFragmentRequest request, Wanted wanted, long deadlineNanos) {
     byte[] fragment = request.getFragment().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
-      var asked =
-          MultiRangeFragment.of(
-              fragment, request.getStart().toByteArray(), request.getEnd().toByteArray());
-      FragmentRun run = FragmentRun.of(asked.fragment(), () -> requireBefore(deadlineNanos));
+      ColocatedReads colocated = new ColocatedReads(wanted, readAt);
+      byte[] from = request.getStart().toByteArray(); byte[] to = request.getEnd().toByteArray(); var asked = MultiRangeFragment.of(fragment, from, to); FragmentRun run = FragmentRun.of(asked.fragment(), colocated, () -> requireBefore(deadlineNanos));
+      Walk walk = walk(from, to, readAt);
+      List<ByteString> blocking = new ArrayList<>(walk.blocking);
+      run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
+      if (!blocking.isEmpty()) {
+        return new Evaluated(
+            bytes(
+                ShardFragmentResponse.newBuilder()
+                    .addAllBlocking(
+                        blocking.stream().distinct().limit(Exports.BLOCKING_MAX).toList())),
+            0);
+      }
       long begun = serving.nowNanos();
-      Rows rows =
-          new Rows(
-              run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean());
-      WalkEnd walked = walk.apply(asked.ranges(), rows);
+      WalkEnd walked =
+          walk.over.apply(asked.ranges(), new Rows(
+                  run,
+                  wanted,
+                  batch -> run.take(batch) && serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean()));
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(wanted.tokens != null)
@@ -178,7 +173,7 @@ final class Fragments {
       if (resume != null) {
         response.setResume(ByteString.copyFrom(resume));
       }
-      return new Evaluated(bytes(response), walked.shown());
+      return new Evaluated(bytes(response), Math.max(walked.shown(), colocated.shown));
     } catch (SqlError e) {
       String detail = e.detail();
       String hint = e.hint();
@@ -209,6 +204,63 @@ final class Fragments {
     return new WalkEnd(null, shown);
   }
 
+  /// @param blocking keys of the intents that must be decided first
+  /// @param merged whether it merges in the intents of bulk transactions
+  private record Walk(
+      List<ByteString> blocking, boolean merged, BiFunction<List<KeyRange>, Rows, WalkEnd> over) {}
+
+  private Walk walk(byte[] start, byte[] end, long readAt) {
+    List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
+    Span span = new Span(new Key(start), new Key(end));
+    IntentIndex index = replica.intentIndex();
+    if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
+      return new Walk(
+          blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
+    }
+    MergedWalk merged = new MergedWalk(replica, index, span, readAt);
+    return new Walk(
+        Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())), true, (_, rows) -> merged.walk(rows));
+  }
+
+  /// Reads the right inputs of colocated joins for one page.
+  private final class ColocatedReads implements LocalEntries {
+    private final Wanted wanted;
+    private final long readAt;
+    private boolean hasIntents;
+    private long shown;
+
+    ColocatedReads(Wanted wanted, long readAt) {
+      this.wanted = wanted;
+      this.readAt = readAt;
+    }
+
+    /// Must be asked of each range before it is read.
+    List<ByteString> blocking(byte[] start, byte[] end) {
+      Walk walk = walk(start, end, readAt);
+      hasIntents |= walk.merged;
+      return walk.blocking;
+    }
+
+    @Override
+    public byte[] read(
+        byte[] start, byte[] end, FragmentRun decoder, Consumer<EntryColumns> taker) {
+      Walk walk = hasIntents ? walk(start, end, readAt) : null;
+      if (walk != null && !walk.blocking.isEmpty()) {
+        return start;
+      }
+      Rows rows =
+          new Rows(
+              decoder,
+              wanted,
+              batch -> {
+                taker.accept(batch);
+                return false; }, new AtomicBoolean());
+      List<KeyRange> range = List.of(new KeyRange(start, end, null)); WalkEnd walked = walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
+      shown = Math.max(shown, walked.shown());
+      return Objects.requireNonNullElse(walked.resumeKey(), end);
+    }
+  }
+
   private void requireBefore(long deadlineNanos) {
     if (serving.nowNanos() - deadlineNanos > 0) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
@@ -223,7 +275,7 @@ final class Fragments {
     }
   }
 
-  private record Rows(FragmentRun run, Wanted wanted, BooleanSupplier timeLeft, AtomicBoolean full)
+  private record Rows(FragmentRun run, Wanted wanted, Predicate<EntryColumns> taker, AtomicBoolean full)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
@@ -249,8 +301,7 @@ final class Fragments {
 
     @Override
     public boolean take(Extract extract) {
-      full.set(!run.take(((Owned) extract).columns) || !timeLeft.getAsBoolean());
-      return !full.get();
+full.set(!taker.test(((Owned) extract).columns)); return !full.get();
     }
   }
 

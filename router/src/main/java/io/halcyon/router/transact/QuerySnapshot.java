@@ -9,6 +9,7 @@ import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Traffic;
@@ -102,8 +103,8 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   }
 
   @Override
-  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-    return coordinated().scanAtShards(start, end, part, fragment);
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    return coordinated().scanAtShards(ranges, fragment);
   }
 
   /// Returns null if the coordinator has to make the read.

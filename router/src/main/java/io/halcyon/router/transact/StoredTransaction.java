@@ -223,12 +223,34 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    long first;
+    // A read may move the snapshot, and all ranges must have been read at the final one.
+    do {
+      markRead(ranges.getFirst());
+      first = readTimestamp;
+      ranges.stream().skip(1).forEach(this::markRead);
+    } while (first != readTimestamp);
+    KeyRange own = ranges.getFirst();
+    RunningScan scan =
+        bulk.scan(
+            new BulkAccess.Range(own.start(), own.toBefore(), own.part(), readTimestamp),
+            fragment,
+            meter == null ? new TrafficMeter() : meter,
+            shares,
+            this::peek);
+    atShards = scan;
+    return scan;
+  }
+
+  private void markRead(KeyRange range) {
+    byte[] start = range.start();
+    byte[] end = range.toBefore();
     if (!Arrays.equals(knownToShardsUpTo(start, end), end)) {
       throw new InvariantViolation("shards do not know what a transaction has buffered");
     }
     Span span = new Span(new Key(start), new Key(end));
-    colocated(span, part);
+    colocated(span, range.part());
     // Every shard takes note that the range was read; from then on nothing is written there at or
     // below the snapshot.
     Answer.Rows rows =
@@ -237,11 +259,6 @@ final class StoredTransaction implements StorageTransaction {
                 new Statement.Scan(span, 1, false, Statements.READ_BYTES_MAX, validating, true)),
             Answer.Rows.class);
     readTimestamp = rows.readAt();
-    BulkAccess.Range range = new BulkAccess.Range(start, end, part, readTimestamp);
-    RunningScan scan =
-        bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter, shares, this::peek);
-    atShards = scan;
-    return scan;
   }
 
   @Override

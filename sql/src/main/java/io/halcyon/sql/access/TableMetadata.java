@@ -43,4 +43,9 @@ public interface TableMetadata {
   default boolean locksOnRead(TableAccess access) {
     return false;
   }
+
+  /// Returns whether a plan may have the shards join.
+  default boolean joinsAtShards() {
+    return false;
+  }
 }

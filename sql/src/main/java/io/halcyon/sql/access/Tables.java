@@ -7,6 +7,7 @@ import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.TableProfile;
 import java.util.List;
 import java.util.function.DoublePredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Where the executor gets rows of tables: the port that the table layer implements. One instance
 /// serves the statements of one transaction, on its thread.
@@ -70,5 +71,11 @@ public interface Tables extends TableMetadata {
   /// @param access its columns are those that are looked at
   default RowLocker locker(TableAccess access, EvaluationContext context) {
     throw new IllegalStateException("no rows are locked here");
+  }
+
+  /// Has the shards join. Returns null if they cannot now: the transaction has written in one of
+  /// the ranges, or the fragment is too large.
+  default @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
+    return null;
   }
 }

@@ -25,6 +25,7 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.Deferrals;
+import io.halcyon.sql.table.Fragment;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowVersions;
 import io.halcyon.sql.table.StoredTables;
@@ -91,6 +92,7 @@ final class EngineTransaction implements DdlTransaction {
             engine.statistics(),
             this::mayLock);
     this.tables.searchAside(this::aside);
+    this.tables.joinAtShardsIf(() -> engine.storage().level() >= Fragment.JOINS_LEVEL);
   }
 
   /// Returns the layout of a table that is read.

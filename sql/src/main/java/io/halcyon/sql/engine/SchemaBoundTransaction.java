@@ -273,9 +273,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-    scans.note(start);
-    ShardScan scan = inner.scanAtShards(start, end, part, fragment);
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    ranges.forEach(range -> scans.note(range.start()));
+    ShardScan scan = inner.scanAtShards(ranges, fragment);
     keepPromise();
     return scan;
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
@@ -76,8 +77,8 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-    return inner.scanAtShards(start, end, part, fragment);
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    return inner.scanAtShards(ranges, fragment);
   }
 
   @Override

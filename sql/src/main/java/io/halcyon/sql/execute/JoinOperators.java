@@ -20,6 +20,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// Opens the hash or merge join of a plan node.
@@ -38,11 +39,16 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
   }
 
   BatchSource open(PhysicalOperator.HashJoin join) {
+    return open(
+        join, executor.open(join.left(), context), () -> executor.open(join.right(), context));
+  }
+
+  /// Joins given rows in place of those of the plan's inputs.
+  BatchSource open(
+      PhysicalOperator.HashJoin join, BatchSource lefts, Supplier<BatchSource> rights) {
     JoinCondition condition = join.condition();
     int leftWidth = join.left().columns().size();
-    BitSet used = Conjuncts.columns(condition.equalities());
-    used.or(Conjuncts.columns(condition.residual()));
-    used.or(join.needed());
+    BitSet used = join.used();
     // Searches and subqueries were planned for the columns in their original places.
     boolean narrows =
         condition.search() == null && condition.residual().stream().allMatch(Conjuncts::movable);
@@ -52,14 +58,20 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     if (join.kind().pairs()) {
       right.kept.forEach(index -> places.add(leftWidth + index));
     }
-    return Sources.widened(hash(join, left, right), places, plan.columns());
+    return Sources.widened(
+        hash(join, left, right, left.narrow(lefts), _ -> right.narrow(rights.get())),
+        places,
+        plan.columns());
   }
 
-  private BatchSource hash(PhysicalOperator.HashJoin join, Layout left, Layout right) {
-    BatchSource lefts = left.narrow(executor.open(join.left(), context));
+  private BatchSource hash(
+      PhysicalOperator.HashJoin join,
+      Layout left,
+      Layout right,
+      BatchSource lefts,
+      HashJoin.Inner all) {
     JoinSpec spec = spec(join.kind(), left, right, join.condition());
     OperatorMemory memory = executor.memory(plan);
-    HashJoin.Inner all = _ -> right.narrow(executor.open(join.right(), context));
     Restriction restriction = join.restriction();
     if (restriction == null) {
       return new HashJoin(spec, lefts, all, null, context, memory);

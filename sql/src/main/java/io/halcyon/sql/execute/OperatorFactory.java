@@ -86,6 +86,9 @@ final class OperatorFactory {
           executor.withQueries().open(plan, union, context);
       case PhysicalOperator.Lock lock -> executor.locks().open(plan, lock, context);
       case PhysicalOperator.HashJoin join -> new JoinOperators(executor, plan, context).open(join);
+      case PhysicalOperator.ShardFragment _ -> atShards(plan, null, context);
+      case PhysicalOperator.ShardJoin _ ->
+          throw new IllegalStateException("a shard join runs only within its fragment");
       case PhysicalOperator.MergeJoin join -> new JoinOperators(executor, plan, context).open(join);
       case PhysicalOperator.LateralJoin(var input, var join) ->
           new LateralJoin(
@@ -160,9 +163,7 @@ final class OperatorFactory {
     if (aggregate.atShards()) {
       GroupStates states =
           new GroupStates(group.keys(), group.aggregates(), input.columns().size(), context);
-      BatchSource rows =
-          new ScanOperators(executor, input, context)
-              .open((PhysicalOperator.Scan) input.operator(), states);
+      BatchSource rows = atShards(input, states, context);
       return new StreamedGroups(
           group.columns(),
           HashJoin.types(input.columns()),
@@ -176,6 +177,20 @@ final class OperatorFactory {
         VolatileCalls.in(group.aggregates()).mayInteract() ? Sources.sliced(rows, () -> 1) : rows,
         context,
         executor.memory(plan));
+  }
+
+  /// Opens a scan or a fragment.
+  ///
+  /// @param groups takes the partial aggregates of shards; null if the rows are not aggregated
+  private BatchSource atShards(
+      PhysicalPlan plan, @Nullable GroupStates groups, EvaluationContext context) {
+    if (plan.operator() instanceof PhysicalOperator.ShardFragment fragment) {
+      return fragment.fallback() == null
+          ? executor.watched(fragment.input(), atShards(fragment.input(), groups, context))
+          : new FragmentSource(executor, plan, groups, context);
+    }
+    return new ScanOperators(executor, plan, context)
+        .open((PhysicalOperator.Scan) plan.operator(), groups);
   }
 
   private BatchSource distinct(PhysicalPlan plan, BatchSource rows) {

@@ -80,7 +80,7 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
   }
 
   /// Evaluates once what planning has left open: parameters, settings and users' stable functions.
-  private TableAccess withValues(TableAccess access) {
+  TableAccess withValues(TableAccess access) {
     if (access.relation().kind().computed()) {
       return access;
     }

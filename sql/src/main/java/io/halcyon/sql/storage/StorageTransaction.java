@@ -90,7 +90,14 @@ public interface StorageTransaction {
   ///
   /// @param part as in {@link ScanRequest}
   /// @param fragment as {@link io.halcyon.sql.table.Fragment} makes it
-  ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment);
+  default ShardScan scanAtShards(
+      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    return scanAtShards(List.of(new KeyRange(start, end, part)), fragment);
+  }
+
+  /// The same for the first of some ranges. The fragment joins it with the others, and all count as
+  /// read.
+  ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment);
 
   /// Locks keys; what they hold is returned as by {@link #get}.
   ///

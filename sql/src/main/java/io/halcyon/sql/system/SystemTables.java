@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
@@ -136,6 +137,16 @@ public final class SystemTables implements Tables {
   @Override
   public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
     return stored.nearestPath(access, ranking);
+  }
+
+  @Override
+  public boolean joinsAtShards() {
+    return stored.joinsAtShards();
+  }
+
+  @Override
+  public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
+    return stored.openJoined(access, context);
   }
 
   @Override

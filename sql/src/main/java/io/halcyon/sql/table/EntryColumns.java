@@ -1,12 +1,5 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.value.BooleanVector;
-import io.halcyon.sql.value.DoubleVector;
-import io.halcyon.sql.value.IntVector;
-import io.halcyon.sql.value.LongVector;
-import io.halcyon.sql.value.ObjectVector;
-import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +12,13 @@ public final class EntryColumns {
 
   private final byte[] layout;
   private final int rows;
-  private final @Nullable Vector[] columns;
+  private final @Nullable PackedColumn[] columns;
   private final List<byte[]> passedOver;
 
   /// @param layout see {@link Fragment#layout}
   /// @param columns by ordinal of the table; null for those that were not read
   /// @param passedOver the keys of further rows, which have values apart
-  EntryColumns(byte[] layout, int rows, @Nullable Vector[] columns, List<byte[]> passedOver) {
+  EntryColumns(byte[] layout, int rows, @Nullable PackedColumn[] columns, List<byte[]> passedOver) {
     this.passedOver = List.copyOf(passedOver);
     this.layout = layout;
     this.rows = rows;
@@ -40,7 +33,7 @@ public final class EntryColumns {
     return passedOver;
   }
 
-  @Nullable Vector column(int ordinal) {
+  @Nullable PackedColumn column(int ordinal) {
     return columns[ordinal];
   }
 
@@ -53,7 +46,7 @@ public final class EntryColumns {
     if (!earlier.hasLayout(layout)) {
       return this;
     }
-    @Nullable Vector[] all = new @Nullable Vector[columns.length];
+    @Nullable PackedColumn[] all = new @Nullable PackedColumn[columns.length];
     Arrays.setAll(all, at -> earlier.columns[at] == null ? columns[at] : earlier.columns[at]);
     return new EntryColumns(layout, rows, all, passedOver);
   }
@@ -61,22 +54,12 @@ public final class EntryColumns {
   /// Returns how much of the heap they take, about.
   public long bytes() {
     long bytes = OVERHEAD_BYTES + (long) Long.BYTES * columns.length;
-    for (Vector column : columns) {
-      bytes += column == null ? 0 : OVERHEAD_BYTES + bytes(column);
+    for (PackedColumn column : columns) {
+      bytes += column == null ? 0 : OVERHEAD_BYTES + column.bytes();
     }
     for (byte[] key : passedOver) {
       bytes += OVERHEAD_BYTES + key.length;
     }
     return bytes;
-  }
-
-  private static long bytes(Vector column) {
-    return switch (column) {
-      case BooleanVector(boolean[] values, _, _) -> values.length;
-      case IntVector(int[] values, _, _) -> (long) Integer.BYTES * values.length;
-      case LongVector(long[] values, _, _) -> (long) Long.BYTES * values.length;
-      case DoubleVector(double[] values, _, _) -> (long) Double.BYTES * values.length;
-      case ObjectVector(var values, _, _) -> Footprint.of(values);
-    };
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// @param groups how rows are grouped; null if they are not
 /// @param ranking of the rows of a page only the first by it are returned; null for all
 /// @param enough a page may end once it returns so many rows
+/// @param joins follow the conditions. `columns` and `groups` are over the joined row: the table's
+///   columns, then those that each join appends
 public record Fragment(
     TableDescriptor table,
     int index,
@@ -41,8 +44,16 @@ public record Fragment(
     List<Integer> columns,
     @Nullable Groups groups,
     @Nullable Ranking ranking,
-    int enough) {
+    int enough,
+    List<FragmentJoin> joins) {
+  /// The cluster version from which all nodes run joins.
+  public static final int JOINS_LEVEL = 14;
+
   private static final int VERSION = 1;
+
+  /// Earlier builds must refuse joins rather than ignore them.
+  private static final int VERSION_WITH_JOINS = 2;
+
   private static final int DESCENDING = 1;
   private static final int NULLS_FIRST = 2;
 
@@ -57,22 +68,49 @@ public record Fragment(
   public Fragment {
     conditions = List.copyOf(conditions);
     columns = List.copyOf(columns);
+    joins = List.copyOf(joins);
+  }
+
+  /// Makes one without joins.
+  public Fragment(
+      TableDescriptor table,
+      int index,
+      List<BoundExpression> conditions,
+      List<Integer> columns,
+      @Nullable Groups groups,
+      @Nullable Ranking ranking,
+      int enough) {
+    this(table, index, conditions, columns, groups, ranking, enough, List.of());
+  }
+
+  /// Returns the types of the joined row.
+  List<SqlType> rowTypes() {
+    List<SqlType> types = new ArrayList<>(Lists.map(table.columns(), ColumnDescriptor::sqlType));
+    joins.stream()
+        .map(FragmentJoin::step)
+        .filter(step -> step.kind().pairs())
+        .forEach(step -> types.addAll(step.rightTypes()));
+    return types;
   }
 
   /// Returns the types of the returned columns.
   List<SqlType> types() {
-    return columns.stream().map(ordinal -> table.columns().get(ordinal).sqlType()).toList();
+    return Lists.map(columns, rowTypes()::get);
   }
 
   public byte[] toBytes() {
     ByteSink out = new ByteSink();
-    out.octet(VERSION);
+    out.octet(joins.isEmpty() ? VERSION : VERSION_WITH_JOINS);
     byte[] descriptor = CatalogStore.format(table);
     out.unsigned(descriptor.length);
     out.bytes(descriptor);
     writeOwnTypes(out);
     out.unsigned(index);
     all(conditions, out);
+    if (!joins.isEmpty()) {
+      out.unsigned(joins.size());
+      joins.forEach(join -> join.write(out));
+    }
     out.unsigned(columns.size());
     columns.forEach(out::unsigned);
     out.octet(groups == null ? 0 : 1);
@@ -93,7 +131,7 @@ public record Fragment(
     return out.toBytes();
   }
 
-  private static void all(List<BoundExpression> expressions, ByteSink out) {
+  static void all(List<BoundExpression> expressions, ByteSink out) {
     out.unsigned(expressions.size());
     expressions.forEach(expression -> ExpressionCodec.write(expression, out));
   }
@@ -109,7 +147,8 @@ public record Fragment(
   /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment, or one of a later version
   public static Fragment of(byte[] bytes) {
     ByteSource in = new ByteSource(bytes);
-    if (in.octet() != VERSION) {
+    int version = in.octet();
+    if (version != VERSION && version != VERSION_WITH_JOINS) {
       throw ValueCodec.corrupted("fragment");
     }
     byte[] descriptor = in.slice((int) in.unsigned()).rest();
@@ -124,6 +163,10 @@ public record Fragment(
     TableDescriptor table = unresolved.resolved(own::get);
     int index = (int) in.unsigned();
     List<BoundExpression> conditions = all(in);
+    List<FragmentJoin> joins = new ArrayList<>();
+    for (int left = version == VERSION ? 0 : count(in); left > 0; left--) {
+      joins.add(FragmentJoin.read(in));
+    }
     List<Integer> columns = new ArrayList<>();
     for (int left = count(in); left > 0; left--) {
       columns.add((int) in.unsigned());
@@ -139,7 +182,7 @@ public record Fragment(
     }
     int enough = in.remaining() == 0 ? Integer.MAX_VALUE : (int) in.unsigned();
     Ranking ranking = in.remaining() == 0 ? null : ranking(in);
-    return new Fragment(table, index, conditions, columns, groups, ranking, enough);
+    return new Fragment(table, index, conditions, columns, groups, ranking, enough, joins);
   }
 
   /// Returns a hash of all that says how a fragment's entries are read: table, types and index.
@@ -211,7 +254,7 @@ public record Fragment(
     return own;
   }
 
-  private static int count(ByteSource in) {
+  static int count(ByteSource in) {
     long count = in.unsigned();
     if (count < 0 || count > in.remaining()) {
       throw ValueCodec.corrupted("fragment");
@@ -219,7 +262,7 @@ public record Fragment(
     return (int) count;
   }
 
-  private static List<BoundExpression> all(ByteSource in) {
+  static List<BoundExpression> all(ByteSource in) {
     List<BoundExpression> all = new ArrayList<>();
     for (int left = count(in); left > 0; left--) {
       all.add(ExpressionCodec.read(in));

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a {@link Fragment} over one page of entries, at the shard that holds them: gives it what
@@ -52,6 +53,15 @@ public final class FragmentRun {
   /// To ask whether to go on costs a look at the clock, as much as a cheap function.
   private static final int CALLS_UNASKED = 16;
 
+  /// Of what the joins of one batch add to a page.
+  private static final int JOINED_BYTES_MAX = 3 << 20;
+
+  /// About, of an encoded key or aggregate state.
+  private static final int GROUP_FIELD_BYTES = 16;
+
+  /// Up to so many groups, rows that add none are measured only by what states keep of them.
+  private static final int FEW_GROUPS = 64;
+
   private final Fragment fragment;
   private final byte[] layout;
   private final EntryLayout entries;
@@ -59,6 +69,8 @@ public final class FragmentRun {
   private final List<CompiledExpression> conditions = new ArrayList<>();
   private final List<SqlType> types;
   private final Set<Integer> needed;
+  private final Set<Integer> outputs;
+  private final @Nullable JoinPipeline joins;
   private final int[] slots;
   private final VectorBuilder[] builders;
   private final @Nullable GroupStates groups;
@@ -67,6 +79,7 @@ public final class FragmentRun {
   private final ByteSink passedOver = new ByteSink();
   private long returnedRows;
   private long groupedBytes;
+  private long keptBytes;
 
   // Of the batch that is being read.
   private final List<byte[]> withValuesApart = new ArrayList<>();
@@ -76,7 +89,7 @@ public final class FragmentRun {
   // Of the batch that is being evaluated.
   private long computedBytes;
 
-  private FragmentRun(Fragment fragment, byte[] layout, Runnable going) {
+  private FragmentRun(Fragment fragment, byte[] layout, LocalEntries local, Runnable going) {
     this.fragment = fragment;
     this.layout = layout;
     TableDescriptor table = fragment.table();
@@ -100,6 +113,9 @@ public final class FragmentRun {
     fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
     this.types = fragment.types();
     this.needed = needed(fragment);
+    this.outputs = outputs(fragment);
+    this.joins =
+        fragment.joins().isEmpty() ? null : new JoinPipeline(fragment, local, going, context);
     this.slots = new int[width];
     Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
     this.builders = new VectorBuilder[width];
@@ -107,15 +123,32 @@ public final class FragmentRun {
     this.groups =
         grouping == null
             ? null
-            : new GroupStates(grouping.keys(), grouping.aggregates(), width, context);
+            : new GroupStates(
+                grouping.keys(), grouping.aggregates(), fragment.rowTypes().size(), context);
+    if (groups != null) {
+      groups.within(new Room(going));
+    }
     Ranking ranking = fragment.ranking();
     this.ranked = ranking == null ? null : new RankedPage(ranking, types, width, context);
   }
 
   /// @param going called every few rows of a function that may be costly; throws to end the run
   /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
-  public static FragmentRun of(byte[] fragment, Runnable going) {
-    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment), going);
+  public static FragmentRun of(byte[] fragment, LocalEntries local, Runnable going) {
+    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment), local, going);
+  }
+
+  /// Hands out the start and end of each range that it may read through {@link LocalEntries}.
+  public void forEachColocatedRange(BiConsumer<byte[], byte[]> taker) {
+    for (FragmentJoin join : fragment.joins()) {
+      if (join.right() instanceof FragmentJoin.Colocated range) {
+        taker.accept(range.start(), range.end());
+      }
+    }
+  }
+
+  EntryLayout entries() {
+    return entries;
   }
 
   private static @Nullable Object[] missing(TableDescriptor table) {
@@ -132,10 +165,22 @@ public final class FragmentRun {
     return missing;
   }
 
-  /// Returns the columns that are returned or looked at.
+  /// Returns the table's columns that are returned or looked at.
   static Set<Integer> needed(Fragment fragment) {
+    Set<Integer> needed = outputs(fragment);
+    List<BoundExpression> reading = new ArrayList<>(fragment.conditions());
+    for (FragmentJoin join : fragment.joins()) {
+      reading.addAll(join.step().leftKeys());
+      reading.addAll(join.step().residual());
+    }
+    reading.forEach(each -> StoredTables.columns(each, needed));
+    needed.removeIf(column -> column >= fragment.table().columns().size());
+    return needed;
+  }
+
+  /// Returns the columns of the joined row that are returned, ranked or grouped.
+  private static Set<Integer> outputs(Fragment fragment) {
     Set<Integer> needed = new HashSet<>(fragment.columns());
-    fragment.conditions().forEach(condition -> StoredTables.columns(condition, needed));
     Ranking ranking = fragment.ranking();
     if (ranking != null) {
       ranking.expressions().forEach(key -> StoredTables.columns(key, needed));
@@ -184,9 +229,9 @@ public final class FragmentRun {
 
   /// Ends the batch, which has an entry at least; {@link #take} evaluates it.
   public EntryColumns batch() {
-    @Nullable Vector[] columns = new @Nullable Vector[slots.length];
+    @Nullable PackedColumn[] columns = new @Nullable PackedColumn[slots.length];
     for (int ordinal : needed) {
-      columns[ordinal] = builders[ordinal].build(rows);
+      columns[ordinal] = PackedColumn.of(builders[ordinal].build(rows));
     }
     EntryColumns batch = new EntryColumns(layout, rows, columns, withValuesApart);
     withValuesApart.clear();
@@ -208,12 +253,22 @@ public final class FragmentRun {
     return true;
   }
 
-  private final class Room implements ValueRoom {
+  private final class Room implements ValueRoom, GroupStates.Room {
     private final Runnable going;
     private int calls;
 
     Room(Runnable going) {
       this.going = going;
+    }
+
+    @Override
+    public boolean admits(@Nullable Object[] keys, int aggregates) {
+      return true;
+    }
+
+    @Override
+    public void grown(long bytes) {
+      keptBytes += bytes;
     }
 
     /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
@@ -252,24 +307,65 @@ public final class FragmentRun {
   }
 
   private boolean evaluate(EntryColumns read) {
+    Batch batch = filtered(read);
+    if (batch.size() == 0) {
+      return true;
+    }
+    if (joins == null) {
+      return emit(batch);
+    }
+    boolean more = true;
+    for (Batch joined : joins.join(batch, this::fitPage)) {
+      more &= emit(joined);
+    }
+    return more && joins.unjoinedBytes() < OUTPUT_BYTES;
+  }
+
+  private boolean fitPage(List<Batch> joined) {
+    long fields =
+        groups == null || groups.keys().isEmpty()
+            ? 0
+            : groups.keys().size() + groups.aggregates().size();
+    return joined.stream()
+            .mapToLong(batch ->
+                Footprint.of(only(batch, outputs)) + GROUP_FIELD_BYTES * fields * batch.size())
+            .sum()
+        <= JOINED_BYTES_MAX;
+  }
+
+  /// Returns the fragment's columns of the rows that meet its conditions.
+  Batch projected(EntryColumns read) {
+    return only(filtered(read), fragment.columns());
+  }
+
+  private Batch filtered(EntryColumns read) {
     List<Vector> columns = new ArrayList<>(slots.length);
     for (int ordinal = 0; ordinal < slots.length; ordinal++) {
-      Vector column = slots[ordinal] < 0 ? null : read.column(ordinal);
+      PackedColumn column = slots[ordinal] < 0 ? null : read.column(ordinal);
       columns.add(
-          column == null ? Vector.repeat(type(ordinal).carrier(), null, read.rows()) : column);
+          column == null
+              ? Vector.repeat(type(ordinal).carrier(), null, read.rows())
+              : column.vector().get());
     }
     Batch batch = new Batch(read.rows(), columns);
     computedBytes = 0;
     for (CompiledExpression condition : conditions) {
-      batch = condition.filter(batch, context);
-      if (batch.size() == 0) {
-        return true;
+      if (batch.size() > 0) {
+        batch = condition.filter(batch, context);
       }
     }
+    return batch;
+  }
+
+  /// Adds rows to the page, and returns whether it may be longer.
+  private boolean emit(Batch batch) {
     if (groups != null) {
       computedBytes = 0;
+      int before = groups.size();
       groups.take(batch);
-      groupedBytes += computedBytes + Footprint.of(only(batch, needed));
+      if (groups.size() > Math.min(before, FEW_GROUPS)) {
+        groupedBytes += computedBytes + Footprint.of(only(batch, outputs));
+      }
       // The router leaves no such groups to shards that it can foresee.
       if (computedBytes > COMPUTED_BYTES_MAX) {
         throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the groups of a shard")
@@ -277,7 +373,8 @@ public final class FragmentRun {
                 "Group by smaller values, or read the rows from a subquery with OFFSET 0 to "
                     + "prevent aggregate pushdown.");
       }
-      return groups.size() < GROUPS_MAX && (groups.size() <= 1 || groupedBytes < GROUPED_BYTES_MAX);
+      return groups.size() < GROUPS_MAX
+          && (groups.size() <= 1 || Math.max(groupedBytes, keptBytes) < GROUPED_BYTES_MAX);
     }
     if (ranked != null) {
       ranked.add(batch, only(batch, fragment.columns()));
@@ -300,6 +397,6 @@ public final class FragmentRun {
     } else if (ranked != null && ranked.rows().size() > 0) {
       RowsCodec.write(ranked.rows(), types, out);
     }
-    return FragmentOutput.of(passedOver, out);
+    return FragmentOutput.of(passedOver, joins == null ? out : joins.withHeader(out));
   }
 }

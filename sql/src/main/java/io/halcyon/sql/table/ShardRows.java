@@ -10,6 +10,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.ExpressionCodec;
+import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.storage.KeyRange;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
 final class ShardRows implements BatchSource {
   /// Half of what an operation may have.
-  private static final int FRAGMENT_BYTES_MAX = 2 << 20;
+  static final int FRAGMENT_BYTES_MAX = 2 << 20;
 
   private final StorageTransaction transaction;
   private final ValueRoom room;
@@ -133,7 +134,7 @@ final class ShardRows implements BatchSource {
   }
 
   /// Returns how shards can group; null if they cannot.
-  private static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
+  static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
       BoundExpression folded = Folding.fold(key, context);

@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
@@ -38,6 +39,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
@@ -73,6 +75,7 @@ public final class StoredTables implements Tables {
   private final ChangeLocks locks = new ChangeLocks();
   private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
   private boolean onlyReads;
+  private BooleanSupplier shardsJoin = () -> false;
 
   /// @param layouts the layout of a table by its id, in the version that the transaction uses
   /// @param mayLock is asked before a query locks rows, and may refuse by an `SqlError`
@@ -105,6 +108,21 @@ public final class StoredTables implements Tables {
   @Override
   public boolean readsFreely() {
     return onlyReads;
+  }
+
+  /// Says how to find out whether all nodes run fragments with joins.
+  public void joinAtShardsIf(BooleanSupplier supported) {
+    shardsJoin = supported;
+  }
+
+  @Override
+  public boolean joinsAtShards() {
+    return shardsJoin.getAsBoolean();
+  }
+
+  @Override
+  public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
+    return new JoinFragments(transaction, layouts, context).open(access);
   }
 
   /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left

@@ -14,7 +14,9 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.table.EntryColumns;
+import io.halcyon.sql.table.Fragment;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.LocalEntries;
 import io.halcyon.sql.table.MultiRangeFragment;
 import io.halcyon.sql.table.RowKeyMapping;
 import io.halcyon.sql.table.RowPatch;
@@ -386,13 +388,35 @@ final class InMemoryStorage implements Storage {
       return first == null || Arrays.compareUnsigned(first, end) > 0 ? end : first;
     }
 
+    private LocalEntries local(NavigableMap<byte[], byte[]> snapshot) {
+      return (start, end, decoder, taker) -> {
+        int rows = 0;
+        boolean longer = true;
+        byte[] next = end;
+        for (var entry : snapshot.subMap(start, end).entrySet()) {
+          byte[] key = entry.getKey();
+          if (!longer || rows++ == 9 * PAGE) {
+            next = key;
+            break;
+          }
+          longer = decoder.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+        }
+        if (rows > 0) {
+          taker.accept(decoder.batch());
+        }
+        return next;
+      };
+    }
+
     @Override
-    public ShardScan scanAtShards(
-        byte[] start, byte[] end, byte @Nullable [] part, byte[] request) {
-      MultiRangeFragment asked = MultiRangeFragment.of(request, start, end);
+public ShardScan scanAtShards(List<KeyRange> ranges, byte[] request) {
+      MultiRangeFragment asked = MultiRangeFragment.of(request, ranges.getFirst().start(), ranges.getFirst().toBefore());
       byte[] fragment = asked.fragment();
       NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
       asked.ranges().forEach(range -> left.putAll(base.subMap(range.start(), range.toBefore())));
+      LocalEntries local = local(base);
+      // Joins keep state from batch to batch.
+      int batches = Fragment.of(fragment).joins().isEmpty() ? 1 : 20;
       return new ShardScan() {
         @Override
         public byte @Nullable [] next() {
@@ -400,18 +424,19 @@ final class InMemoryStorage implements Storage {
           if (left.isEmpty()) {
             return null;
           }
-          FragmentRun run = FragmentRun.of(fragment, () -> {});
+          FragmentRun run = FragmentRun.of(fragment, local, () -> {});
+          FragmentRun other = FragmentRun.of(fragment, local, () -> {});
           // Small pages, so that groups come in parts.
           boolean more = true;
-          for (int rows = 0; more && rows < 10 * PAGE && !left.isEmpty(); rows++) {
+          for (int rows = 0; more && rows < batches * 10 * PAGE && !left.isEmpty(); rows++) {
             var entry = left.pollFirstEntry();
             COUNTS.get().rowsEvaluated++;
             byte[] key = entry.getKey();
             boolean longer = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
-            if (!longer || rows == 10 * PAGE - 1 || left.isEmpty()) {
+            if (!longer || (rows + 1) % (10 * PAGE) == 0 || left.isEmpty()) {
               EntryColumns batch = run.batch();
               // As from a shard's scan cache: another run has had it, and must leave no trace.
-              var _ = FragmentRun.of(fragment, () -> {}).take(batch);
+              var _ = other.take(batch);
               more = run.take(batch);
             }
           }

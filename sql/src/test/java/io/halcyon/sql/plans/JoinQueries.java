@@ -26,7 +26,27 @@ record JoinQueries(Dice dice, Conditions conditions) {
               },
               false));
     }
+    for (int i = 0; i < queries / 2; i++) {
+      all.add(new Query(joins.overLongScan(), false));
+    }
     return all;
+  }
+
+  /// Joins that shards can run, on the shard key and on other columns.
+  private String overLongScan() {
+    String key = dice.any("x.g", "y.g", "z.c", "x.id");
+    return "SELECT %s, count(*), avg(x.a + y.b), min(z.id) FROM big x %s JOIN %s y ON y.id = x.id AND %s %s JOIN few z ON z.id = %s WHERE %s GROUP BY 1"
+        .formatted(
+            key,
+            dice.any("", "LEFT"),
+            dice.any("big", "half"),
+            dice.any("true", "y.a <> x.b", conditions.of("y", 0)),
+            dice.any("", "LEFT"),
+            dice.any("x.a", "y.b"),
+            dice.oneIn(2)
+                ? "true"
+                : "%s EXISTS (SELECT FROM %s w WHERE w.id = %s AND w.a <> x.b)"
+                    .formatted(dice.any("", "NOT"), table(), dice.any("x.id", "y.id", "x.r")));
   }
 
   private String table() {

@@ -31,7 +31,9 @@ class RuleEquivalenceTest {
     compare(thinned(2), null);
     compare(JoinQueries.workload(1, PER_SEED / 3), null);
 
-    assertThat(comparisons).hasSizeGreaterThan(RuleName.values().length / 3);
+    assertThat(comparisons)
+        .hasSizeGreaterThan(RuleName.values().length / 3)
+        .containsKeys(RuleName.COLOCATED_JOIN, RuleName.BROADCAST_JOIN);
   }
 
   @Test

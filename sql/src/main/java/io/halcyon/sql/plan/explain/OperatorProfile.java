@@ -11,6 +11,7 @@ public final class OperatorProfile {
   private long nanos;
   private long firstNanos = -1;
   private long spilledBytes;
+  private long unjoinedRows;
   private boolean fellBack;
   private @Nullable PhysicalPlan replacement;
 
@@ -56,7 +57,16 @@ public final class OperatorProfile {
     return spilledBytes;
   }
 
-  /// Notes that an ordered scan gave up for its fallback.
+  /// Notes rows that shards have left to the router to join.
+  public void unjoined(long count) {
+    unjoinedRows += count;
+  }
+
+  long unjoinedRows() {
+    return unjoinedRows;
+  }
+
+  /// Notes that an ordered scan or a fragment gave up for its fallback.
   public void fellBack() {
     fellBack = true;
   }

@@ -78,13 +78,19 @@ public final class PlanDescriber {
                       thoseRun(groups.probes()).stream(),
                       thoseRun(List.of(groups.input(), groups.fallback())).stream())
                   .toList());
-      case PhysicalOperator.Aggregate(var input, var group, _) ->
+      case PhysicalOperator.Aggregate(var input, var group, boolean atShards) ->
           node(
                   group.keys().isEmpty()
                       ? "Aggregate"
                       : GroupStates.streams(group) ? "HashAggregate" : "GroupAggregate",
                   plan)
               .with("Group Key", texts(group.keys(), ColumnLabels.of(input)))
+              .withIf(
+                  atShards
+                      && input.operator() instanceof PhysicalOperator.ShardFragment
+                      && !profile.of(input).hasFallenBack(),
+                  "Partial Aggregation",
+                  "at shards")
               .over(subPlans(QueryParts.expressions(group)));
       case PhysicalOperator.GroupingSets(var input, var group) ->
           node("MixedAggregate", plan)
@@ -113,6 +119,13 @@ public final class PlanDescriber {
       case PhysicalOperator.RecursiveUnion _ -> node("Recursive Union", plan);
       case PhysicalOperator.Lock _ -> node("LockRows", plan);
       case PhysicalOperator.HashJoin join -> hashJoin(plan, join);
+      case PhysicalOperator.ShardFragment fragment -> fragment(plan, fragment);
+      case PhysicalOperator.ShardJoin(var join, boolean colocated) ->
+          condition(
+              node(join.kind().named(colocated ? "Colocated Join" : "Broadcast Join"), plan),
+              "Hash Cond",
+              join,
+              join.condition());
       case PhysicalOperator.MergeJoin join ->
           condition(
               node(join.kind().named("Merge Join"), plan), "Merge Cond", join, join.condition());
@@ -201,6 +214,17 @@ public final class PlanDescriber {
         "CTE Scan",
         plan,
         described.add(query) ? List.of(optimizer.subquery(query, false, context)) : List.of());
+  }
+
+  private PlanNode fragment(PhysicalPlan plan, PhysicalOperator.ShardFragment fragment) {
+    OperatorProfile actual = profile.of(plan);
+    PhysicalPlan fallback = actual.hasFallenBack() ? fragment.fallback() : null;
+    return node("Shard Fragment", plan, List.of(fallback == null ? fragment.input() : fallback))
+        .withIf(fallback != null, "Given Up For", "Join at Router")
+        .withIf(
+            actual.unjoinedRows() > 0,
+            "Rows Joined at Router",
+            String.valueOf(actual.unjoinedRows()));
   }
 
   private PlanNode hashJoin(PhysicalPlan plan, PhysicalOperator.HashJoin join) {

@@ -87,6 +87,10 @@ public final class PlanningContext {
     return readsFreely;
   }
 
+  public boolean joinsAtShards() {
+    return observe(now -> now.tables().joinsAtShards());
+  }
+
   public long memoryBytes() {
     return memoryBytes;
   }

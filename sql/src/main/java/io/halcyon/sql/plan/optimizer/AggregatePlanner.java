@@ -1,5 +1,6 @@
 package io.halcyon.sql.plan.optimizer;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Column;
@@ -91,15 +92,70 @@ record AggregatePlanner(Planner planner) {
       input =
           input.estimated(
               input.rows(), input.cost().plus(-CostModel.transfer(input.rows(), input.width())));
-      work =
-          input.rows() * CostModel.ROW
-              + Math.min(input.rows(), groups * PARTIALS_PER_GROUP) * CostModel.PARTIAL_GROUP;
+      work = partialAggregation(input.rows(), groups);
+      if (scan.path().cost() >= FragmentPlanner.SCANNED_ROWS_MIN
+          && Shippable.scan(input) != null
+          && Shippable.groups(grouping)
+          && !planner.context().profile(scan.access().relation()).table().temporary()) {
+        input = input.under(new PhysicalOperator.ShardFragment(input, null));
+      }
     }
+    return planner
+        .of(
+            new PhysicalOperator.Aggregate(input, grouping, atShards),
+            group,
+            required,
+            input.cost().plus(work + groups * CostModel.HASH_INSERT).blocking())
+        .orCheaper(table == null ? overShardJoins(group, input, required) : null);
+  }
+
+  private static double partialAggregation(double rows, double groups) {
+    return rows * CostModel.ROW
+        + Math.min(rows, groups * PARTIALS_PER_GROUP) * CostModel.PARTIAL_GROUP;
+  }
+
+  /// Returns a plan in which shards join and aggregate partially; null if they cannot. That may pay
+  /// even where the joins alone are cheaper at the router.
+  private @Nullable PhysicalPlan overShardJoins(
+      Group group, PhysicalPlan input, RequiredProperties required) {
+    List<BoundExpression> expressions = new ArrayList<>(group.keys());
+    expressions.addAll(group.aggregates());
+    PhysicalPlan joins = input;
+    while (joins.operator() instanceof PhysicalOperator.Project project
+        && project.predicates().isEmpty()
+        && expressions.stream()
+            .allMatch(each -> Conjuncts.below(each, project.expressions()) != null)) {
+      expressions.replaceAll(each -> Conjuncts.substitute(each, project.expressions()::get));
+      joins = project.input();
+    }
+    PhysicalPlan fragment = planner.fragments().of(joins, joins);
+    if (fragment == null) {
+      return null;
+    }
+    int keys = group.keys().size();
+    Group partial =
+        new Group(
+            new BoundQuery.Rows(joins.columns(), List.of()),
+            group.columns(),
+            List.copyOf(expressions.subList(0, keys)),
+            Lists.map(
+                expressions.subList(keys, expressions.size()),
+                BoundExpression.Aggregate.class::cast));
+    if (!Shippable.groups(partial)) {
+      return null;
+    }
+    double groups = planner.estimator().of(group).rows();
+    Cost cost =
+        fragment
+            .cost()
+            .plus(
+                partialAggregation(fragment.rows(), groups)
+                    - CostModel.transfer(fragment.rows(), fragment.width()));
     return planner.of(
-        new PhysicalOperator.Aggregate(input, grouping, atShards),
+        new PhysicalOperator.Aggregate(fragment.estimated(fragment.rows(), cost), partial, true),
         group,
         required,
-        input.cost().plus(work + groups * CostModel.HASH_INSERT).blocking());
+        cost.plus(groups * CostModel.HASH_INSERT).blocking());
   }
 
   /// Plans the rows of a table to aggregate. For `min` and `max` alone, the ends of indexes

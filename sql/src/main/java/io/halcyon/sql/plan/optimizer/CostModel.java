@@ -29,6 +29,15 @@ final class CostModel {
   /// To collect one key of a runtime filter and send it to the shards.
   static final double FILTER_KEY = 1;
 
+  /// The part of the shards' work on rows that a query waits for, since they run in parallel.
+  static final double PARALLEL = 0.4;
+
+  /// About how many entries a shard evaluates for one request.
+  private static final double FRAGMENT_PAGE_ROWS = 100_000;
+
+  /// The planner does not know how many shards there are.
+  private static final double ASSUMED_SHARDS = 3;
+
   /// Added for a row that a shard scans, since that loads the cluster for longer than the query
   /// waits.
   private static final double SHARD_LOAD = 0.06;
@@ -73,6 +82,12 @@ final class CostModel {
     }
     return new Cost(
         ROUND_TRIP, roundTrips * ROUND_TRIP + reading + transfer(rows, width), roundTrips);
+  }
+
+  /// Returns the cost of sending rows with the request for each page of a scan, and hashing them.
+  static double broadcast(double rows, int width, double scanned) {
+    double pages = Math.max(ASSUMED_SHARDS, scanned / FRAGMENT_PAGE_ROWS);
+    return transfer(rows, width) + pages * PARALLEL * rows * (HASH_PROBE + width * BYTE);
   }
 
   static double transfer(double rows, int width) {

@@ -127,7 +127,11 @@ record FilterPlanner(Planner planner) {
                 input, List.copyOf(predicates), required.rowsWanted(input.sorted())))
         .estimated(
             input.rows() * planner.estimator().selectivity(node, predicates),
-            input.cost().plus(input.rows() * CostModel.ROW));
+            input
+                .cost()
+                .plus(
+                    input.rows() * CostModel.ROW
+                        + planner.subqueries().of(predicates, input.rows())));
   }
 
   private @Nullable PhysicalPlan drivenBySubquery(

@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the cheapest way to join two inputs in a given order: by hashing, by lookups, by hashing
-/// with a runtime filter, or by merging.
+/// with a runtime filter, by merging, or at the shards.
 ///
 /// @param streaming whether a limit may stop the join early, so that it should not read ahead
 /// @param keepsOrder whether the order of the left input is of use
@@ -59,8 +59,18 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     Candidate join =
         new Candidate(
             kind, left, right, condition, Collections.unmodifiableList(columns), rows, needed);
-    PhysicalPlan best = hash(join, null).orCheaper(merge(join));
-    if (kind == JoinKind.RIGHT || kind == JoinKind.FULL) {
+    PhysicalPlan hashed = hash(join, null);
+    PhysicalPlan best = atRouter(join, hashed);
+    // Shards evaluate whole pages, however few rows are taken.
+    return streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
+  }
+
+  private PhysicalPlan atRouter(Candidate join, PhysicalPlan hashed) {
+    JoinInput left = join.left;
+    JoinInput right = join.right;
+    JoinCondition condition = join.condition;
+    PhysicalPlan best = hashed.orCheaper(merge(join));
+    if (join.kind == JoinKind.RIGHT || join.kind == JoinKind.FULL) {
       return best;
     }
     JoinSearch search = condition.search();

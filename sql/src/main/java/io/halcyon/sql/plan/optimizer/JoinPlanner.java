@@ -70,6 +70,6 @@ record JoinPlanner(Planner planner) {
         new PhysicalOperator.LateralJoin(left, join),
         join,
         required,
-        left.cost().plus(left.rows()));
+        left.cost().plus(left.rows() + planner.subqueries().of(join.right(), false, left.rows())));
   }
 }

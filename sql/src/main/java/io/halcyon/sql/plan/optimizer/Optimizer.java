@@ -41,7 +41,11 @@ public final class Optimizer {
                 new PlanCache.Key(query, PlanCache.Use.ROWS),
                 true,
                 context,
-                planner -> Optional.of(planner.optimize(query, RequiredProperties.all(query))))
+                planner ->
+                    Optional.of(
+                        planner
+                            .subqueries()
+                            .addedTo(planner.optimize(query, RequiredProperties.all(query)))))
             .orElseThrow();
   }
 
@@ -78,7 +82,7 @@ public final class Optimizer {
   /// Plans a query that execution has made, without keeping the plan.
   public PhysicalPlan once(BoundQuery query, BitSet needed, EvaluationContext context) {
     return new Planner(
-            new PlanningContext(new Environment(tables, context, memoryBytes), () -> false))
+            new PlanningContext(new Environment(tables, context, memoryBytes), () -> false), query)
         .optimize(query, RequiredProperties.of(needed));
   }
 
@@ -99,7 +103,7 @@ public final class Optimizer {
     }
     PlanningContext context =
         new PlanningContext(now, () -> outermost && VolatileCalls.in(key.query()).isEmpty());
-    Optional<?> plan = planning.apply(new Planner(context));
+    Optional<?> plan = planning.apply(new Planner(context, key.query()));
     plans.put(key, plan);
     List<Predicate<Environment>> assumptions = context.assumptions();
     if (assumptions != null && (!outermost || cache.isFor(key.query()))) {

@@ -38,16 +38,34 @@ final class Planner {
 
   private final PlanningContext context;
   private final Rewriter rewriter;
+  private final FragmentPlanner fragments;
+  private final SubqueryCosts subqueries;
   private int plannedNodes;
   private int replanning;
 
-  Planner(PlanningContext context) {
+  /// @param query of which all that is planned is a part
+  Planner(PlanningContext context, BoundQuery query) {
+    this(context, query, 0);
+  }
+
+  /// @param depth of a subquery that is planned only for its cost
+  Planner(PlanningContext context, BoundQuery query, int depth) {
+    this.subqueries = new SubqueryCosts(context, depth);
+    this.fragments = new FragmentPlanner(context, query);
     this.context = context;
     this.rewriter = new Rewriter(context);
   }
 
   PlanningContext context() {
     return context;
+  }
+
+  FragmentPlanner fragments() {
+    return fragments;
+  }
+
+  SubqueryCosts subqueries() {
+    return subqueries;
   }
 
   RuleContext rules() {

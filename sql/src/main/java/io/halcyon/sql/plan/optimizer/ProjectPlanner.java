@@ -46,7 +46,11 @@ record ProjectPlanner(Planner planner) {
         project.columns(),
         input.rows() * planner.estimator().selectivity(project, predicates),
         CostModel.width(project.columns(), required.needed()),
-        input.cost(),
+        input
+            .cost()
+            .plus(
+                planner.subqueries().of(expressions, input.rows())
+                    + planner.subqueries().of(predicates, input.rows())),
         sorted);
   }
 

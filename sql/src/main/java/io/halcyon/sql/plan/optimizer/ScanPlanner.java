@@ -14,6 +14,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.DerivedPredicates;
 import io.halcyon.sql.plan.logical.PlanningContext;
+import io.halcyon.sql.plan.logical.PredicateSimplifier;
 import io.halcyon.sql.plan.physical.Cost;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
@@ -34,15 +35,15 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
 
   PhysicalPlan plan(List<BoundExpression> predicates, RequiredProperties required) {
     PhysicalPlan whole = single(predicates, required);
-    // A row that is locked may have passed from one operand to another meanwhile.
-    if (scan.lock() != null || scan.relation().kind().computed()) {
+    if (scan.relation().kind().computed()) {
       return whole;
     }
     for (int i = 0; i < predicates.size(); i++) {
       // A subquery might fail where the operands before it have decided.
       if (predicates.get(i) instanceof BoundExpression.Or or
           && or.operands().size() <= UNION_SCANS_MAX
-          && !hasSubquery(or)) {
+          && !hasSubquery(or)
+          && maySplit(or)) {
         List<BoundExpression> others = new ArrayList<>(predicates);
         others.remove(i);
         PhysicalPlan union = union(or, others, whole, required);
@@ -54,6 +55,18 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     return whole;
   }
 
+  /// A row that is locked may have passed from one operand to another meanwhile.
+  private boolean maySplit(BoundExpression.Or or) {
+    int readingRows = or.operands().size() - gates(or).size();
+    return scan.lock() == null ? readingRows > 0 : readingRows == 1;
+  }
+
+  /// Returns the operands that execution evaluates before it reads, such as a user's stable
+  /// function. If one is true, only its scan runs; otherwise its scan reads nothing.
+  private static List<BoundExpression> gates(BoundExpression.Or or) {
+    return Lists.filter(or.operands(), PredicateSimplifier::isRowIndependent);
+  }
+
   /// Returns a scan for each operand, which excludes the rows of those before it; null unless that
   /// reads much less.
   private @Nullable PhysicalPlan union(
@@ -62,7 +75,8 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
       PhysicalPlan whole,
       RequiredProperties required) {
     List<PhysicalPlan> scans = new ArrayList<>();
-    for (BoundExpression operand : or.operands()) {
+    List<BoundExpression> gates = gates(or);
+    for (BoundExpression operand : Conjuncts.union(gates, or.operands())) {
       List<BoundExpression> own = Conjuncts.of(operand);
       own.addAll(others);
       scans.add(
@@ -73,7 +87,8 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         whole.sorted()
             ? AccessPathSelector.costOfFirst(path(whole), required.rowsMax())
             : path(whole).cost();
-    if (2 * scans.stream().mapToDouble(each -> path(each).cost()).sum() >= read) {
+    List<PhysicalPlan> expected = scans.subList(gates.size(), scans.size());
+    if (2 * expected.stream().mapToDouble(each -> path(each).cost()).sum() >= read) {
       return null;
     }
     return new PhysicalPlan(
@@ -81,7 +96,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         scan.columns(),
         whole.rows(),
         whole.width(),
-        scans.stream().map(PhysicalPlan::cost).reduce(Cost.ZERO, Cost::plus),
+        expected.stream().map(PhysicalPlan::cost).reduce(Cost.ZERO, Cost::plus),
         false);
   }
 
@@ -160,7 +175,14 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         table.kind().computed()
             ? Cost.ZERO.plus(path.cost())
             : CostModel.scan(path, seeks, !sorted && context.readsFreely(), rows, width);
-    PhysicalPlan plan = new PhysicalPlan(operator, scan.columns(), rows, width, cost, sorted);
+    PhysicalPlan plan =
+        new PhysicalPlan(
+            operator,
+            scan.columns(),
+            rows,
+            width,
+            cost.plus(planner.subqueries().of(predicates, rows)),
+            sorted);
     return firstOfEach && bounds.size() == access.conditions().size()
         ? plan.stoppedAfter(seeks * required.rowsEach())
         : plan;

@@ -26,9 +26,14 @@ record SubqueryPlanner(Planner planner) {
   private static final int OUTER_ROWS_MIN = 4;
 
   PhysicalPlan forOneRow(BoundQuery query, boolean exists) {
-    return exists
-        ? planner.optimize(query, RequiredProperties.of(new BitSet()).limited(1)).stoppedAfter(1)
-        : planner.optimize(query, RequiredProperties.all(query));
+    return planner
+        .subqueries()
+        .addedTo(
+            exists
+                ? planner
+                    .optimize(query, RequiredProperties.of(new BitSet()).limited(1))
+                    .stoppedAfter(1)
+                : planner.optimize(query, RequiredProperties.all(query)));
   }
 
   /// Returns null if the subquery cannot be decorrelated, or is cheaper to run for each row.

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.LockPlan;
@@ -85,7 +86,8 @@ public sealed interface PhysicalOperator {
   /// Reorders or drops columns.
   record Rearrange(PhysicalPlan input, List<Integer> places) implements Unary {}
 
-  /// @param atShards whether the input is a {@link Scan} whose shards may aggregate partially
+  /// @param atShards whether the input is a {@link Scan} or {@link ShardFragment} whose shards may
+  ///   aggregate partially
   record Aggregate(PhysicalPlan input, BoundQuery.Group group, boolean atShards) implements Unary {}
 
   record GroupingSets(PhysicalPlan input, BoundQuery.GroupingSets group) implements Unary {}
@@ -141,6 +143,43 @@ public sealed interface PhysicalOperator {
     @Override
     public List<PhysicalPlan> inputs() {
       return List.of(left, restriction == null ? right : restriction.plan());
+    }
+
+    /// Returns the columns of both inputs that it compares or passes on.
+    public BitSet used() {
+      BitSet used = Conjuncts.columns(condition.equalities());
+      used.or(Conjuncts.columns(condition.residual()));
+      used.or(needed);
+      return used;
+    }
+
+    /// Returns those of the right input, by their indexes there.
+    public List<Integer> rightColumns() {
+      int first = left.columns().size();
+      return used().get(first, first + right.columns().size()).stream().boxed().toList();
+    }
+  }
+
+  /// Runs its input at all shards of the leftmost table in parallel, and gathers the results.
+  ///
+  /// @param input a {@link Scan} under any {@link ShardJoin} and {@link Rearrange} nodes
+  /// @param fallback gives the same rows if the shards cannot join; null if there is no join
+  record ShardFragment(PhysicalPlan input, @Nullable PhysicalPlan fallback) implements Unary {}
+
+  /// A join within a {@link ShardFragment}.
+  ///
+  /// @param join is also how the router joins the rows that a shard returns unjoined
+  /// @param colocated whether each shard scans its own part of the right input; the first keys are
+  ///   the shard key then. Otherwise the router reads that input and broadcasts it
+  record ShardJoin(HashJoin join, boolean colocated) implements Binary {
+    @Override
+    public PhysicalPlan left() {
+      return join.left();
+    }
+
+    @Override
+    public PhysicalPlan right() {
+      return join.right();
     }
   }
 

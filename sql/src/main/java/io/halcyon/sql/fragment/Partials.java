@@ -1,11 +1,9 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.fragment;
 
 import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.evaluate.GroupStates;
-import io.halcyon.sql.fragment.ExpressionCodec;
-import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -14,7 +12,7 @@ import java.util.Set;
 /// Which aggregates shards may begin: those whose result does not depend on the order of the rows,
 /// and whose state can be sent. So what is grouped at shards gives exactly what the router would
 /// have given. Sums of floats are not among them. Stateless.
-final class Partials {
+public final class Partials {
   private static final Set<String> AMPLIFYING = Set.of("repeat", "lpad", "rpad", "array_fill");
   private static final int CONSTANT_BYTES_MAX = 256;
 
@@ -22,7 +20,7 @@ final class Partials {
 
   /// Returns whether an expression makes about as much as it is given. A shard has to keep and send
   /// the groups of a whole batch, and cannot go on on disk as a router does.
-  static boolean isModest(BoundExpression expression) {
+  public static boolean isModest(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Call call when AMPLIFYING.contains(call.function().name()) -> false;
       case BoundExpression.Call call when isDistance(call) -> true;
@@ -37,7 +35,7 @@ final class Partials {
     return call.type().equals(Types.FLOAT8) && call.function().arguments().contains(Types.VECTOR);
   }
 
-  static boolean exist(BoundExpression.Aggregate aggregate) {
+  public static boolean exist(BoundExpression.Aggregate aggregate) {
     BoundExpression filter = aggregate.filter();
     return Aggregates.merges(
             aggregate.function(),
