@@ -153,6 +153,9 @@ final class ExtendedQuery {
         new Parsed(named, ClientParameters.described(oids, types), statement, prepared, false);
     // What is made of the unnamed one has the room of its request.
     statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
+    if (prepared != null && !name.isEmpty()) {
+      prepared.chargePlansTo(statements.extraMemory(name));
+    }
     return parsed;
   }
 

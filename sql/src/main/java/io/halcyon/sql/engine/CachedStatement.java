@@ -12,6 +12,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A statement as a client holds it: what it was told of when it was prepared, and what it has come
@@ -21,6 +22,7 @@ final class CachedStatement implements Prepared {
   private final PreparedStatement first;
   private PreparedStatement latest;
   private boolean unbound;
+  private @Nullable LongPredicate planAccount;
   // Of `latest`; null until it is asked for.
   private @Nullable Boolean pureQuery;
 
@@ -58,6 +60,9 @@ final class CachedStatement implements Prepared {
       unbound = true;
       pureQuery = null;
       latest = binder.apply(first.statement(), first.parameters());
+      if (planAccount != null) {
+        chargePlansTo(planAccount);
+      }
     }
     unbound = false;
     return latest;
@@ -102,5 +107,12 @@ final class CachedStatement implements Prepared {
   public Routine procedure() {
     BoundQuery arguments = ((PreparedStatement.OfQuery) latest.meaning()).query();
     return latest.catalog().routines().of(BoundCall.procedure(arguments));
+  }
+
+  @Override
+  public void chargePlansTo(LongPredicate account) {
+    planAccount = account;
+    first.plans().chargeTo(account);
+    latest.plans().chargeTo(account);
   }
 }

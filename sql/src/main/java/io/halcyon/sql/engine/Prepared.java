@@ -8,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A statement whose meaning is decided, for any number of runs.
@@ -68,4 +69,9 @@ public interface Prepared {
   /// Returns the procedure that a `CALL` has meant last. Its one row is a number, and then the
   /// values that the procedure takes.
   Routine procedure();
+
+  /// Says who accounts for the memory of its cached plans.
+  ///
+  /// @param account is given their bytes, and returns whether they may be kept
+  void chargePlansTo(LongPredicate account);
 }

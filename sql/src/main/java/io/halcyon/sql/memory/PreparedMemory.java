@@ -70,13 +70,21 @@ public final class PreparedMemory {
   /// @param has what the taker has already
   /// @throws SqlError 53200 if there is none
   public void change(long count, long has, Use use) {
-    if (bytes.addAndGet(count) > bytesMax && count > 0 && has + count > LEAST_BYTES) {
-      bytes.addAndGet(-count);
+    if (!tryChange(count, has)) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for " + use.what)
           .withDetail(
               "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d."
                   .formatted(bytesMax, use.what, has))
           .withHint(use.remedy + ", or increase the router's heap: they may use a quarter of it.");
     }
+  }
+
+  /// As {@link #change}, but returns whether there was memory.
+  public boolean tryChange(long count, long has) {
+    if (bytes.addAndGet(count) > bytesMax && count > 0 && has + count > LEAST_BYTES) {
+      bytes.addAndGet(-count);
+      return false;
+    }
+    return true;
   }
 }

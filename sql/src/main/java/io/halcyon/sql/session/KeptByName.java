@@ -5,6 +5,8 @@ import io.halcyon.sql.memory.PreparedMemory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,23 @@ public final class KeptByName<T> {
     var _ = remove(name);
     resize(size);
     kept.put(name, new Kept<>(value, size));
+  }
+
+  /// Returns what sets the bytes that the current holder of a name takes beyond its size. That
+  /// returns false if there is no memory, or once the holder is gone.
+  @SuppressWarnings("ReferenceEquality") // a later holder may look alike
+  public LongPredicate extraMemory(String name) {
+    Kept<T> first = Objects.requireNonNull(kept.get(name));
+    return extra -> {
+      Kept<T> now = kept.get(name);
+      long size = first.bytes + extra;
+      if (now == null || now.value != first.value || !memory.tryChange(size - now.bytes, bytes)) {
+        return false;
+      }
+      bytes += size - now.bytes;
+      kept.put(name, new Kept<>(now.value, size));
+      return true;
+    };
   }
 
   /// Keeps something that counts for as much as what has the name now.

@@ -86,6 +86,10 @@ public final class SessionRunner implements Client {
             memory);
   }
 
+  SqlSession session() {
+    return session;
+  }
+
   void close() {
     session.close();
   }

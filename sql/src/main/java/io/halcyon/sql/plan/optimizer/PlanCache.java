@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 public final class PlanCache {
   private static final int PLANS_MAX = 32;
+  private static final int ASSUMPTION_BYTES = 96;
 
   private final @Nullable BoundQuery statement;
   private final Map<Key, Entry> entries = new ConcurrentHashMap<>(2);
+  private volatile @Nullable LongPredicate memory;
 
   /// What a query is planned for.
   enum Use {
@@ -41,7 +44,7 @@ public final class PlanCache {
     }
   }
 
-  private record Entry(Optional<?> plan, List<Predicate<Environment>> assumptions) {}
+  private record Entry(Optional<?> plan, List<Predicate<Environment>> assumptions, long bytes) {}
 
   /// @param statement the query that the statement runs each time; null if it has none
   public PlanCache(@Nullable BoundQuery statement) {
@@ -67,6 +70,23 @@ public final class PlanCache {
     if (entries.size() >= PLANS_MAX) {
       entries.clear();
     }
-    entries.put(key, new Entry(plan, assumptions));
+    LongPredicate account = memory;
+    long bytes =
+        account == null
+            ? 0
+            : plan.map(new PlanFootprint()::of).orElse(0L)
+                + (long) ASSUMPTION_BYTES * assumptions.size();
+    entries.put(key, new Entry(plan, assumptions, bytes));
+    if (account != null && !account.test(entries.values().stream().mapToLong(Entry::bytes).sum())) {
+      entries.remove(key);
+    }
+  }
+
+  /// Drops its plans, and from now on keeps only those that there is memory for.
+  ///
+  /// @param account is given the bytes of all plans, and returns whether they may be kept
+  public void chargeTo(LongPredicate account) {
+    entries.clear();
+    memory = account;
   }
 }
