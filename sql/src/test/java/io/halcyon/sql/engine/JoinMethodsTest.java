@@ -61,7 +61,7 @@ class JoinMethodsTest {
       })
   void tablesThatWouldNotFitAreMergedAlongTheirIndexes(String query) {
     assertThat(tight.run("explain " + query).getFirst()).contains("Merge");
-    assertThat(AMPLE.run("explain " + query).getFirst()).contains("Hash");
+    assertThat(AMPLE.run("explain " + query)).anyMatch(line -> line.contains("Hash Cond"));
     assertThat(sorted(tight.run(query))).isEqualTo(sorted(AMPLE.run(query)));
     assertThat(memory.bytes()).isZero();
   }

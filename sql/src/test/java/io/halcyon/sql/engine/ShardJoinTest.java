@@ -26,7 +26,7 @@ class ShardJoinTest {
         create table tags (t text, u int, n int, primary key (t, u, n)) distribute by (t, u);
         create table stale (id int primary key, shop int, name text);
         insert into shops select i, i % 5, 'shop ' || i from generate_series(0, 40) i;
-        insert into stale select * from shops;
+        insert into stale select id, id, name from shops;
         insert into orders select i, i % 50, 'n' from generate_series(1, 6000) i where i % 11 > 0;
         insert into lines select i / 3 * 2, i % 3, nullif(i % 47, 3), i / 7.0
           from generate_series(1, 9500) i;

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.plans.Queries.Query;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Queries over {@link Tables} for what {@link Queries} seldom has: many inputs, cycles,
 /// disjunctions across inputs, aggregates over joins and nested correlation.
@@ -26,6 +27,13 @@ record JoinQueries(Dice dice, Conditions conditions) {
               },
               false));
     }
+    Stream.of(
+            "DROP TABLE IF EXISTS keyed",
+            "CREATE TABLE keyed (LIKE big, PRIMARY KEY (%s))".formatted(dice.any("id", "id, g")),
+            "INSERT INTO keyed SELECT * FROM big WHERE id % 19 > 0",
+            "ANALYZE keyed",
+            "ANALYZE few")
+        .forEach(sql -> all.add(new Query(sql, false)));
     for (int i = 0; i < queries / 2; i++) {
       all.add(new Query(joins.overLongScan(), false));
     }
@@ -35,18 +43,21 @@ record JoinQueries(Dice dice, Conditions conditions) {
   /// Joins that shards can run, on the shard key and on other columns.
   private String overLongScan() {
     String key = dice.any("x.g", "y.g", "z.c", "x.id");
-    return "SELECT %s, count(*), avg(x.a + y.b), min(z.id) FROM big x %s JOIN %s y ON y.id = x.id AND %s %s JOIN few z ON z.id = %s WHERE %s GROUP BY 1"
+    return "SELECT %s, count(*), avg(x.a + y.b), min(z.id) FROM keyed x %s JOIN %s y ON y.id = x.id AND %s %s JOIN few z ON z.id = %s WHERE %s GROUP BY 1"
         .formatted(
             key,
             dice.any("", "LEFT"),
-            dice.any("big", "half"),
+            dice.any("keyed", "keyed", "half"),
             dice.any("true", "y.a <> x.b", conditions.of("y", 0)),
             dice.any("", "LEFT"),
             dice.any("x.a", "y.b"),
             dice.oneIn(2)
                 ? "true"
                 : "%s EXISTS (SELECT FROM %s w WHERE w.id = %s AND w.a <> x.b)"
-                    .formatted(dice.any("", "NOT"), table(), dice.any("x.id", "y.id", "x.r")));
+                    .formatted(
+                        dice.any("", "NOT"),
+                        dice.any("keyed", table()),
+                        dice.any("x.id", "y.id", "x.r")));
   }
 
   private String table() {
