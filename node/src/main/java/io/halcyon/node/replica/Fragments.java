@@ -147,7 +147,11 @@ final class Fragments {
     long readAt = request.getReadTimestamp();
     try {
       ColocatedReads colocated = new ColocatedReads(wanted, readAt);
-      byte[] from = request.getStart().toByteArray(); byte[] to = request.getEnd().toByteArray(); var asked = MultiRangeFragment.of(fragment, from, to); FragmentRun run = FragmentRun.of(asked.fragment(), colocated, () -> requireBefore(deadlineNanos));
+      byte[] from = request.getStart().toByteArray();
+      byte[] to = request.getEnd().toByteArray();
+      var asked = MultiRangeFragment.of(fragment, from, to);
+      FragmentRun run =
+          FragmentRun.of(asked.fragment(), colocated, () -> requireBefore(deadlineNanos));
       Walk walk = walk(from, to, readAt);
       List<ByteString> blocking = new ArrayList<>(walk.blocking);
       run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
@@ -161,10 +165,13 @@ final class Fragments {
       }
       long begun = serving.nowNanos();
       WalkEnd walked =
-          walk.over.apply(asked.ranges(), new Rows(
+          walk.over.apply(
+              asked.ranges(),
+              new Rows(
                   run,
                   wanted,
-                  batch -> run.take(batch) && serving.nowNanos() - begun < SLICE.toNanos(), new AtomicBoolean()));
+                  batch -> run.take(batch) && serving.nowNanos() - begun < SLICE.toNanos(),
+                  new AtomicBoolean()));
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(wanted.tokens != null)
@@ -214,12 +221,13 @@ final class Fragments {
     Span span = new Span(new Key(start), new Key(end));
     IntentIndex index = replica.intentIndex();
     if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
-      return new Walk(
-          blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
+      return new Walk(blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
     }
     MergedWalk merged = new MergedWalk(replica, index, span, readAt);
     return new Walk(
-        Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())), true, (_, rows) -> merged.walk(rows));
+        Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())),
+        true,
+        (_, rows) -> merged.walk(rows));
   }
 
   /// Reads the right inputs of colocated joins for one page.
@@ -254,8 +262,11 @@ final class Fragments {
               wanted,
               batch -> {
                 taker.accept(batch);
-                return false; }, new AtomicBoolean());
-      List<KeyRange> range = List.of(new KeyRange(start, end, null)); WalkEnd walked = walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
+                return false;
+              },
+              new AtomicBoolean());
+      List<KeyRange> range = List.of(new KeyRange(start, end, null));
+      WalkEnd walked = walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
       shown = Math.max(shown, walked.shown());
       return Objects.requireNonNullElse(walked.resumeKey(), end);
     }
@@ -275,7 +286,8 @@ final class Fragments {
     }
   }
 
-  private record Rows(FragmentRun run, Wanted wanted, Predicate<EntryColumns> taker, AtomicBoolean full)
+  private record Rows(
+      FragmentRun run, Wanted wanted, Predicate<EntryColumns> taker, AtomicBoolean full)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
@@ -301,7 +313,8 @@ final class Fragments {
 
     @Override
     public boolean take(Extract extract) {
-full.set(!taker.test(((Owned) extract).columns)); return !full.get();
+      full.set(!taker.test(((Owned) extract).columns));
+      return !full.get();
     }
   }
 

@@ -409,8 +409,9 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-public ShardScan scanAtShards(List<KeyRange> ranges, byte[] request) {
-      MultiRangeFragment asked = MultiRangeFragment.of(request, ranges.getFirst().start(), ranges.getFirst().toBefore());
+    public ShardScan scanAtShards(List<KeyRange> ranges, byte[] request) {
+      MultiRangeFragment asked =
+          MultiRangeFragment.of(request, ranges.getFirst().start(), ranges.getFirst().toBefore());
       byte[] fragment = asked.fragment();
       NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
       asked.ranges().forEach(range -> left.putAll(base.subMap(range.start(), range.toBefore())));

@@ -6,8 +6,11 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.PlanningContext;
@@ -20,10 +23,13 @@ import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.plan.physical.Restriction;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Proposes to run a left-deep chain of hash joins at the shards of its leftmost table. Serves one
@@ -115,7 +121,7 @@ final class FragmentPlanner {
     return switch (plan.operator()) {
       case PhysicalOperator.Scan scan when Shippable.scan(plan) != null -> scan(plan, scan);
       case PhysicalOperator.ShardFragment fragment -> pipeline(fragment.input());
-      case PhysicalOperator.HashJoin join -> join(plan, join);
+      case PhysicalOperator.HashJoin join -> cheaper(join(plan, join), commuted(plan, join));
       case PhysicalOperator.Rearrange(var input, var places) -> {
         Pipeline below = pipeline(input);
         yield below == null
@@ -163,10 +169,50 @@ final class FragmentPlanner {
         context.isEnabled(RuleName.COLOCATED_JOIN) ? colocated(plan, join, left) : null;
     Pipeline broadcast =
         context.isEnabled(RuleName.BROADCAST_JOIN) ? broadcast(plan, join, left) : null;
-    return colocated == null
-            || (broadcast != null && broadcast.plan.cost().total() < colocated.plan.cost().total())
-        ? broadcast
-        : colocated;
+    return cheaper(colocated, broadcast);
+  }
+
+  private static @Nullable Pipeline cheaper(@Nullable Pipeline one, @Nullable Pipeline other) {
+    return one == null || (other != null && other.plan.cost().total() < one.plan.cost().total())
+        ? other
+        : one;
+  }
+
+  /// Tries an inner join at the shards of its right input: the router prefers the small input on
+  /// the left, for lookups and runtime filters.
+  private @Nullable Pipeline commuted(PhysicalPlan plan, PhysicalOperator.HashJoin join) {
+    if (join.kind() != JoinKind.INNER
+        || join.restriction() == null
+        || !context.isEnabled(RuleName.REORDER_JOINS)
+        || pipeline(join.right()) == null
+        || !Shippable.all(join.condition().residual())) {
+      return null;
+    }
+    int width = plan.columns().size();
+    int shift = join.right().columns().size();
+    List<Integer> places = IntStream.range(0, width).mapToObj(i -> (i + shift) % width).toList();
+    List<OutputColumn> columns = new ArrayList<>(plan.columns());
+    Collections.rotate(columns, shift);
+    BitSet needed = new BitSet();
+    join.needed().get(0, width).stream().forEach(column -> needed.set(places.get(column)));
+    List<BoundExpression> on =
+        Lists.map(
+            Conjuncts.union(join.condition().equalities(), join.condition().residual()),
+            each -> BoundTrees.remap(each, places::get));
+    var swapped =
+        new PhysicalOperator.HashJoin(
+            JoinKind.INNER,
+            /* left= */ join.right(),
+            /* right= */ join.left(),
+            JoinCondition.of(on, shift, context),
+            needed,
+            null);
+    return derive(
+        plan.under(
+            new PhysicalOperator.Rearrange(
+                new PhysicalPlan(
+                    swapped, List.copyOf(columns), plan.rows(), plan.width(), plan.cost(), false),
+                places)));
   }
 
   private @Nullable Pipeline broadcast(
