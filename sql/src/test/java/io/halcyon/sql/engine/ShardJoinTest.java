@@ -133,4 +133,17 @@ class ShardJoinTest {
     assertThat(checked("select avg(ascii(name) + n) from lines join stale using (shop)"))
         .contains("Given Up For: Join at Router");
   }
+
+  @Test
+  void aPartitionedTableIsReadByTheRouter() {
+    SQL.run(
+        """
+        create table parts (id int primary key) partition by range (id);
+        create table parts_all partition of parts default;
+        insert into parts select id from orders
+        """);
+    SQL.run("analyze parts");
+    assertThat(checked("select avg(price) from parts join lines using (id)"))
+        .doesNotContain("Colocated");
+  }
 }

@@ -33,6 +33,7 @@ final class Shippable {
   static PhysicalOperator.@Nullable Scan scan(PhysicalPlan plan) {
     return plan.operator() instanceof PhysicalOperator.Scan scan
             && scan.path().costInAnyOrder() < scan.path().cost()
+            && !scan.access().relation().partitioned()
             && !plan.sorted()
             && scan.ranking() == null
             && scan.access().rowsMax() == RequiredProperties.ALL
