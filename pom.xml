@@ -65,6 +65,9 @@
     <commons-csv.version>1.14.1</commons-csv.version>
     <scram.version>3.4</scram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- Indexes store its sort keys: see docs/reference/collations.md before changing it. -->
+    <icu4j.version>79.1</icu4j.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <postgresql.version>42.7.14</postgresql.version>
     <tpch.version>1.4</tpch.version>
     <!-- gRPC's version, in the JRE flavour that the TPC-H generator needs. -->
@@ -231,6 +234,9 @@
       <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>${scram.version}</version></dependency>
       <!-- Issues certificates; servers read them without it. MIT. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpg-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
+      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu4j.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <!-- The peer of `bench transfer`, and a client in tests; BSD-2-Clause. -->
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
