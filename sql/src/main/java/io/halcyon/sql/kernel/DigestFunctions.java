@@ -31,7 +31,7 @@ final class DigestFunctions {
     table.one("pg_random_bytes", DigestFunctions::randomBytes);
   }
 
-  private static byte[] bytes(Object textOrBytes) {
+  static byte[] bytes(Object textOrBytes) {
     return textOrBytes instanceof String text
         ? text.getBytes(StandardCharsets.UTF_8)
         : ((Bytes) textOrBytes).array();
