@@ -56,6 +56,12 @@ select c.oid, n.nspname, c.relname, c.relkind,
      or c.relname ~ '^pg_stat(_(all|user)_tables|io_all_tables|_replication|_subscription|_wal_receiver)')
  group by c.oid, n.nspname, c.relname, c.relkind
  order by n.nspname, c.relname;
+\o unaccent.tsv
+begin;
+create extension unaccent;
+select to_hex(i), unaccent(chr(i)) from generate_series(128, 131071) i
+ where case when i not between 55296 and 57343 then unaccent(chr(i)) <> chr(i) end order by i;
+rollback;
 \o settings.tsv
 -- Without those that describe a server's files, network, logs or replication: PostgreSQL's defaults
 -- would be false here. pg_dump sets restrict_nonsystem_relation_kind wherever it finds it.
