@@ -49,6 +49,7 @@ public record SqlServices(
     Admission admission = engine.admit(database, caller.name(), caller.authenticated());
     DatabaseDescriptor found = admission.database();
     Settings settings = new Settings(caller.name(), admission.settings(asked));
+    settings.locale(found.collation());
     Oversight oversight = access.oversight(caller, found);
     Identity who =
         new Identity(

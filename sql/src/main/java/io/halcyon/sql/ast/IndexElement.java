@@ -13,4 +13,12 @@ public record IndexElement(
     @Nullable QualifiedName operatorClass,
     List<Option> classOptions,
     SortItem.Direction direction,
-    SortItem.NullsOrder nulls) {}
+    SortItem.NullsOrder nulls) {
+
+  /// Returns the expression with the element's `COLLATE` clause, if it has one.
+  public Expression collated() {
+    return collation == null
+        ? expression
+        : new Expression.Collate(collation.at(), expression, collation);
+  }
+}

@@ -31,6 +31,20 @@ public sealed interface ObjectStatement extends Statement {
   record CreateExtension(Position at, boolean ifNotExists, String name, List<Option> options)
       implements ObjectStatement {}
 
+  /// `CREATE COLLATION`.
+  ///
+  /// @param from the collation to copy; null if there are options
+  record CreateCollation(
+      Position at,
+      boolean ifNotExists,
+      QualifiedName name,
+      @Nullable QualifiedName from,
+      List<Option> options)
+      implements ObjectStatement {}
+
+  /// `ALTER COLLATION … REFRESH VERSION` and `ALTER DATABASE … REFRESH COLLATION VERSION`.
+  record RefreshCollation(Position at, ObjectRef.Named object) implements ObjectStatement {}
+
   /// `CREATE TYPE`.
   record CreateType(Position at, QualifiedName name, TypeBody body) implements ObjectStatement {}
 

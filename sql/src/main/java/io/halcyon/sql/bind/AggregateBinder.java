@@ -213,6 +213,7 @@ final class AggregateBinder {
   private static void requireSortable(
       List<BoundExpression> aggregated, List<SortKey> order, Expression.Call call) {
     for (BoundExpression argument : aggregated) {
+      Collations.requireDeterminate(argument.type(), argument.at());
       if (!Order.exists(argument.type())) {
         throw new SqlError(
             SqlState.UNDEFINED_FUNCTION,

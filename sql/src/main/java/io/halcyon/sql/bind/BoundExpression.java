@@ -50,6 +50,7 @@ public sealed interface BoundExpression {
     public boolean equals(@Nullable Object other) {
       return other instanceof Constant that
           && type.equals(that.type)
+          && type.collatesLike(that.type)
           && modifier == that.modifier
           && (ValueCodec.writes(type)
               ? ValueCodec.identical(type, value, that.value)
@@ -247,9 +248,37 @@ public sealed interface BoundExpression {
       Position at, SqlType type, int modifier, List<BoundExpression> fields, List<String> names)
       implements Composite {}
 
-  /// The same value, read as another type.
+  /// The same value, read as another type or with another collation.
   record Relabel(Position at, SqlType type, int modifier, BoundExpression operand)
-      implements Composite {}
+      implements Composite {
+    /// Returns an expression that is ordered by the collation of a type.
+    public static BoundExpression collatingLike(SqlType type, BoundExpression value) {
+      return value.type().collatesLike(type)
+          ? value
+          : new Relabel(
+              value.at(), value.type().collated(type.collation()), value.modifier(), value);
+    }
+
+    /// Returns whether it is ordered otherwise than its operand.
+    public boolean changesCollation() {
+      return !type.collatesLike(operand.type());
+    }
+
+    /// Types are equal whatever their collations.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Relabel that
+          && type.equals(that.type)
+          && type.collatesLike(that.type)
+          && modifier == that.modifier
+          && operand.equals(that.operand);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(type, modifier, operand);
+    }
+  }
 
   /// Through text to another type.
   record TextConversion(Position at, SqlType type, int modifier, BoundExpression operand)

@@ -18,6 +18,10 @@ public sealed interface BoundQuery {
   ///
   /// @param origin the table's column that it is; null if it is none, or nobody has looked
   record OutputColumn(String name, SqlType type, int modifier, @Nullable Origin origin) {
+    public OutputColumn {
+      type = type.implicitlyCollated();
+    }
+
     /// A column of a table, by OID and number.
     public record Origin(long table, int column) {}
 

@@ -460,6 +460,8 @@ public final class BoundTrees {
   /// Returns the type that a value has as a field. A literal is text, unless the row is converted
   /// before it is made.
   public static SqlType typeOfField(BoundExpression value) {
-    return value.type().equals(Types.UNKNOWN) ? Types.TEXT : value.type();
+    return value.type().equals(Types.UNKNOWN)
+        ? Types.TEXT.collated(value.type().collation())
+        : value.type();
   }
 }

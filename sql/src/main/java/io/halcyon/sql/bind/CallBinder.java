@@ -357,17 +357,20 @@ final class CallBinder {
     if (choice.expanded() && !Types.ANY.equals(choice.function().variadicElement())) {
       converted = gathered(choice.function(), converted, at);
     }
-    return new Arguments(List.copyOf(converted), withFields(solution.result(), choice, actual));
+    List<BoundExpression> collated =
+        coercion.collations.arguments(choice.function(), List.copyOf(converted));
+    SqlType result = coercion.collations.result(choice.function(), solution.result(), collated);
+    return new Arguments(collated, withFields(result, choice, actual));
   }
 
   /// Returns the type of a result; of rows with the fields that the function says it gives.
-  private static SqlType withFields(SqlType result, Choice choice, List<SqlType> actual) {
+  private SqlType withFields(SqlType result, Choice choice, List<SqlType> actual) {
     List<TypeDetails.Field> fields = new ArrayList<>();
     for (Function.Output output : choice.function().outputs()) {
       Record solved = Polymorphism.solve(actual, choice.arguments(), output.type());
       SqlType type =
           solved instanceof Polymorphism.Solution solution ? solution.result() : output.type();
-      fields.add(new TypeDetails.Field(output.name(), type));
+      fields.add(new TypeDetails.Field(output.name(), coercion.collations.orDefault(type)));
     }
     return fields.size() > 1 && !result.isComposite() ? result.withFields(fields) : result;
   }
@@ -379,7 +382,7 @@ final class CallBinder {
   }
 
   /// Makes an array of the variadic arguments.
-  private static List<BoundExpression> gathered(
+  private List<BoundExpression> gathered(
       Function function, List<BoundExpression> values, Position at) {
     int fixed = function.arguments().size() - 1;
     List<BoundExpression> result = new ArrayList<>(values.subList(0, fixed));
@@ -390,7 +393,9 @@ final class CallBinder {
       throw new SqlError(
           SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);
     }
-    result.add(new BoundExpression.ArrayConstructor(at, array, -1, elements, false));
+    result.add(
+        new BoundExpression.ArrayConstructor(
+            at, coercion.collations.derived(array, elements), -1, elements, false));
     return result;
   }
 

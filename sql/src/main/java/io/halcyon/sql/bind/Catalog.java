@@ -8,9 +8,12 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.PredefinedCollations;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What names mean: the port through which the binder sees tables, types, functions and operators.
@@ -64,6 +67,23 @@ public interface Catalog {
   ///
   /// @param view whose query names the table; 0 if the statement does
   default @Nullable Policies policies(RelationDescriptor table, long view) {
+    return null;
+  }
+
+  /// Returns a collation, or null.
+  default @Nullable Collation collation(List<String> name) {
+    return name.size() == 1 || name.get(name.size() - 2).equals("pg_catalog")
+        ? PredefinedCollations.find(name.getLast())
+        : null;
+  }
+
+  /// Returns the name of a collation, for messages.
+  default String collationName(int oid) {
+    return Objects.requireNonNullElse(PredefinedCollations.name(oid), Integer.toString(oid));
+  }
+
+  /// Returns the collation of the database; null if that orders by code point.
+  default @Nullable Collation defaultCollation() {
     return null;
   }
 

@@ -26,6 +26,7 @@ final class Coercion {
   private final SessionContext session;
   private final ParameterTypes parameters;
   private final Catalog catalog;
+  final Collations collations;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
   /// Parameters of these types take a value as it is.
@@ -45,6 +46,7 @@ final class Coercion {
 
   Coercion(Catalog catalog, SessionContext session, ParameterTypes parameters) {
     this.catalog = catalog;
+    this.collations = new Collations(catalog);
     this.session = session;
     this.parameters = parameters;
   }
@@ -62,7 +64,12 @@ final class Coercion {
   /// Converts to a type and modifier, or returns null if there is no way.
   @Nullable BoundExpression toTarget(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
-    CastTarget to = new CastTarget(target, modifier, context == Cast.Context.EXPLICIT, at);
+    CastTarget to =
+        new CastTarget(
+            collations.derived(target, List.of(operand)),
+            modifier,
+            context == Cast.Context.EXPLICIT,
+            at);
     return possible(operand.type(), target, context) ? to.sized(typed(operand, to, context)) : null;
   }
 
@@ -75,13 +82,14 @@ final class Coercion {
       return value;
     }
     if (target.domain() == null) {
-      return new BoundExpression.Relabel(at, target, value.modifier(), value);
+      return new BoundExpression.Relabel(
+          at, target.collated(value.type().collation()), value.modifier(), value);
     }
     return value.type().declaredOid() == target.declaredOid()
         ? value
         : new BoundExpression.DomainValue(
             at,
-            target,
+            Collations.ofDomain(target, value.type()),
             value.modifier(),
             value,
             RowExpressions.conditions(target, catalog, session));
@@ -89,7 +97,10 @@ final class Coercion {
 
   /// Converts implicitly to a type to which there is a way.
   BoundExpression implicit(BoundExpression operand, SqlType target) {
-    return typed(operand, new CastTarget(target, -1, false, operand.at()), Cast.Context.IMPLICIT);
+    return typed(
+        operand,
+        new CastTarget(collations.derived(target, List.of(operand)), -1, false, operand.at()),
+        Cast.Context.IMPLICIT);
   }
 
   /// What has no type yet is given one; a row constructor's fields are converted in its place; all
@@ -151,7 +162,7 @@ final class Coercion {
               "Cannot cast type %s to %s in column %d."
                   .formatted(given.type(), field.type(), index + 1));
     }
-    return value;
+    return Collations.apply(value, collations.orDefault(field.type()).collation());
   }
 
   private static SqlError impossible(SqlType from, CastTarget to) {
@@ -207,13 +218,13 @@ final class Coercion {
               .formatted(construct, choice.before(), other.type()),
           BoundTrees.start(other));
     }
-    return choice.type();
+    return collations.derived(choice.type(), operands);
   }
 
   /// Brings one of several to their common type.
   BoundExpression toCommon(BoundExpression operand, SqlType common, String construct) {
     if (operand.type().equals(common)) {
-      return operand;
+      return Collations.apply(operand, common.collation());
     }
     if (!possible(operand.type(), common, Cast.Context.IMPLICIT)) {
       throw new SqlError(
@@ -221,7 +232,7 @@ final class Coercion {
           "%s could not convert type %s to %s".formatted(construct, operand.type(), common),
           BoundTrees.start(operand));
     }
-    return implicit(operand, common);
+    return Collations.apply(implicit(operand, common), common.collation());
   }
 
   List<BoundExpression> allToCommon(

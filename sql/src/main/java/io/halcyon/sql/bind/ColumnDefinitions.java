@@ -53,7 +53,9 @@ final class ColumnDefinitions {
             "column name \"%s\" specified more than once".formatted(column.name()));
       }
       TypeBinder.Typed typed = types.bind(column.type());
-      fields.add(new TypeDetails.Field(column.name(), typed.type(), typed.modifier()));
+      fields.add(
+          new TypeDetails.Field(
+              column.name(), types.collated(typed.type(), column.collation()), typed.modifier()));
     }
     SqlType type = Types.RECORD.withFields(fields);
     return call

@@ -135,10 +135,30 @@ public record Comparison(
   /// Returns an expression as indexes know it: without names, and without conversions that change
   /// nothing.
   public static BoundExpression subject(BoundExpression expression) {
+    return expression instanceof BoundExpression.Relabel relabel
+            && relabel.type().carrier() == relabel.operand().type().carrier()
+        ? subject(relabel.operand())
+        : normalized(expression);
+  }
+
+  /// Returns whether keys of a type are ordered, or for an equality told apart, by the collation
+  /// that this compares by.
+  public boolean agreesWith(SqlType key) {
+    return switch (kind) {
+      case IS_NULL, NOT_NULL -> true;
+      case EQUAL, IN -> !key.hasOutdatedKeys() && key.equatesLike(valueType);
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+          !key.hasOutdatedKeys() && key.collatesLike(valueType);
+    };
+  }
+
+  /// Within an expression a change of collation stays, since it may change the value.
+  private static BoundExpression normalized(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Relabel(_, _, _, var operand)
-          when operand.type().carrier() == expression.type().carrier() ->
-          subject(operand);
+          when operand.type().carrier() == expression.type().carrier()
+              && operand.type().collatesLike(expression.type()) ->
+          normalized(operand);
       case BoundExpression.Column column ->
           new BoundExpression.Column(
               column.at(),
@@ -148,7 +168,7 @@ public record Comparison(
               column.index(),
               "",
               "");
-      default -> BoundTrees.replaceChildren(expression, Comparison::subject);
+      default -> BoundTrees.replaceChildren(expression, Comparison::normalized);
     };
   }
 

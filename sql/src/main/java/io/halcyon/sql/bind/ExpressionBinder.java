@@ -154,7 +154,7 @@ final class ExpressionBinder {
       case Expression.Constant constant -> constant(constant);
       case Expression.Operation operation -> operation(operation);
       case Expression.Predicate predicate -> predicates.bind(predicate);
-      case Expression.Term term -> term(term);
+      case Expression.Term term -> context.coercion.collations.orDefault(term(term));
     };
   }
 

@@ -281,7 +281,7 @@ final class InsertBinder {
     ExpressionBinder ofTable = changes.expressions(own, Clause.WHERE);
     List<BoundExpression> elements = new ArrayList<>();
     for (IndexElement element : conflict.elements()) {
-      elements.add(ofTable.bind(element.expression()));
+      elements.add(ofTable.bind(element.collated()));
     }
     Expression elementsWhere = conflict.elementsWhere();
     BoundChange.ConflictUpdate update = null;

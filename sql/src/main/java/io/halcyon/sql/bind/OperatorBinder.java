@@ -40,12 +40,23 @@ final class OperatorBinder {
       OperatorName name, @Nullable BoundExpression left, BoundExpression right, Position at) {
     List<BoundExpression> operands = left == null ? List.of(right) : List.of(left, right);
     Resolved resolved = resolve(name, operands, at);
+    List<BoundExpression> arguments = arguments(resolved, operands);
+    return new BoundExpression.Call(
+        at,
+        resolved.function(),
+        coercion.collations.derived(resolved.result(), arguments),
+        -1,
+        arguments,
+        false);
+  }
+
+  /// Returns operands with the types and the collation that an operator takes.
+  List<BoundExpression> arguments(Resolved resolved, List<BoundExpression> operands) {
     List<BoundExpression> arguments = new ArrayList<>();
     for (int i = 0; i < operands.size(); i++) {
       arguments.add(coercion.implicit(operands.get(i), resolved.arguments().get(i)));
     }
-    return new BoundExpression.Call(
-        at, resolved.function(), resolved.result(), -1, List.copyOf(arguments), false);
+    return coercion.collations.arguments(resolved.function(), List.copyOf(arguments));
   }
 
   Resolved resolve(OperatorName name, List<BoundExpression> operands, Position at) {
@@ -81,7 +92,8 @@ final class OperatorBinder {
           "schema \"" + name.schema().getFirst() + "\" does not exist",
           at);
     }
-    List<Operator> candidates = catalog.operators(name.schema(), name.symbol(), prefix);
+    List<Operator> candidates =
+        plausible(catalog.operators(name.schema(), name.symbol(), prefix), types);
     @Nullable Operator exact =
         prefix ? exact(candidates, types) : exactAssumingAlike(candidates, types);
     if (exact != null) {
@@ -105,6 +117,15 @@ final class OperatorBinder {
       throw notFound(name.symbol(), types, matching.size() > 1, at);
     }
     return best.target();
+  }
+
+  /// `hstore` is always there, and must not make the operators of `jsonb` ambiguous for literals.
+  private static List<Operator> plausible(List<Operator> all, List<SqlType> types) {
+    if (!types.contains(Types.UNKNOWN) || types.contains(Types.HSTORE)) {
+      return all;
+    }
+    List<Operator> others = Lists.filter(all, each -> !Types.HSTORE.equals(each.left()));
+    return others.isEmpty() ? all : others;
   }
 
   private static @Nullable Operator exact(List<Operator> candidates, List<SqlType> types) {
@@ -170,7 +191,11 @@ final class OperatorBinder {
     BoundExpression elements =
         compared.equals(element.type()) ? array : coercion.implicit(array, arrayOf(compared, at));
     return new BoundExpression.QuantifiedArray(
-        at, each.function(), all, each.arguments().getFirst(), elements);
+        at,
+        each.function(),
+        all,
+        each.arguments().getFirst(),
+        Collations.apply(elements, compared.collation()));
   }
 
   /// The elements of an untyped literal are untyped.

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record PartAssignment(BindContext context, ExpressionBinder expressions) {
   private static final Function OF_ARRAY = function("array_assign");
   private static final Function OF_SLICE = function("array_assign_slice");
+  private static final Function OF_HSTORE = function("hstore_assign");
   private static final Function OF_JSONB = function("jsonb_assign");
 
   private static Function function(String name) {
@@ -40,6 +41,11 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     SqlType type = whole.type().declaredAs(null);
     List<BoundExpression> arguments =
         new ArrayList<>(List.of(whole, converted(type, column, value)));
+    if (type.equals(Types.HSTORE)) {
+      arguments.add(hstoreKey(column.path(), column.at()));
+      return new BoundExpression.Call(
+          column.at(), OF_HSTORE, type, -1, List.copyOf(arguments), false);
+    }
     boolean jsonb = type.equals(Types.JSONB);
     boolean slice = isSlice(column);
     for (Accessor step : column.path()) {
@@ -71,6 +77,14 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
         -1,
         List.copyOf(arguments),
         false);
+  }
+
+  /// Binds the subscript of an `hstore`.
+  BoundExpression hstoreKey(List<Accessor> path, Position at) {
+    if (path.size() != 1 || !(path.getFirst() instanceof Accessor.Element(Expression key))) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "hstore allows only one subscript", at);
+    }
+    return context.coercion.assignable(expressions.bind(key), Types.TEXT, "a subscript");
   }
 
   private static boolean isSlice(DataStatement.Target column) {
@@ -127,6 +141,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
   ///
   /// @throws SqlError 42804 if the whole has no parts
   public static SqlType partOf(SqlType whole, Position at) {
+    if (whole.equals(Types.HSTORE)) {
+      return Types.TEXT;
+    }
     if (!whole.equals(Types.JSONB) && !whole.isArray()) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
@@ -138,6 +155,8 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
 
   /// Returns the type that a subscript is converted to.
   public static SqlType subscriptOf(SqlType whole, SqlType given) {
-    return whole.equals(Types.JSONB) && given.category() != 'N' ? Types.TEXT : Types.INT4;
+    return whole.equals(Types.HSTORE) || (whole.equals(Types.JSONB) && given.category() != 'N')
+        ? Types.TEXT
+        : Types.INT4;
   }
 }

@@ -13,6 +13,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds comparisons and the other predicates. Owned by the binding of one statement.
@@ -189,12 +190,9 @@ final class PredicateBinder {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "IS DISTINCT FROM requires = operator to yield boolean", at);
     }
+    List<BoundExpression> both = operators.arguments(equal, List.of(left, right));
     return new BoundExpression.DistinctFrom(
-        at,
-        equal.function(),
-        coercion.implicit(left, equal.arguments().getFirst()),
-        coercion.implicit(right, equal.arguments().getLast()),
-        negated);
+        at, equal.function(), both.getFirst(), both.getLast(), negated);
   }
 
   private BoundExpression between(Expression.Between between) {
@@ -294,6 +292,9 @@ final class PredicateBinder {
     if (common == null || common.isRow() || Types.arrayOf(common) == null) {
       return null;
     }
+    common =
+        coercion.collations.derived(
+            common, Stream.concat(Stream.of(operand), constants.stream()).toList());
     SqlType arrayType = java.util.Objects.requireNonNull(Types.arrayOf(common));
     List<BoundExpression> elements = coercion.allToCommon(constants, common, "IN");
     BoundExpression array =

@@ -135,7 +135,9 @@ public final class RowExpressions {
   public static RowExpressions ofValue(
       SqlType type, int modifier, Catalog catalog, SessionContext session) {
     Scope scope = new Scope(null);
-    scope.add("", null, List.of(new OutputColumn("value", type, modifier)));
+    // As in PostgreSQL, VALUE has the collation of the base type, not that of the domain.
+    SqlType base = new Collations(catalog).orDefault(type.collated(null));
+    scope.add("", null, List.of(new OutputColumn("value", base, modifier)));
     return new RowExpressions(
         new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);
   }

@@ -96,7 +96,11 @@ final class SetBinder {
         List<BoundExpression> literals = new ArrayList<>(expressions);
         for (int i = 0; i < columns.size(); i++) {
           if (own.get(i).type().equals(Types.UNKNOWN)) {
-            literals.set(i, context.coercion.implicit(expressions.get(i), columns.get(i).type()));
+            literals.set(
+                i,
+                Collations.apply(
+                    context.coercion.implicit(expressions.get(i), columns.get(i).type()),
+                    columns.get(i).type().collation()));
           }
         }
         yield new BoundQuery.Project(input, typed(own, columns), List.copyOf(literals));
@@ -162,6 +166,9 @@ final class SetBinder {
             "could not identify an equality operator for type " + common,
             operation.right().at());
       }
+      if (!operation.all() || operation.operator() != Query.SetOperator.UNION) {
+        Collations.requireDeterminate(common, operation.right().at());
+      }
       boolean alike = first.modifier() == second.modifier() && first.type().equals(second.type());
       int modifier = alike ? first.modifier() : -1;
       columns.add(new OutputColumn(first.name(), common, modifier));
@@ -178,7 +185,9 @@ final class SetBinder {
       OutputColumn given = query.columns().get(i);
       BoundExpression column =
           new BoundExpression.Column(at, given.type(), given.modifier(), 0, i, "", given.name());
-      same &= given.type().equals(columns.get(i).type());
+      same &=
+          given.type().equals(columns.get(i).type())
+              && given.type().collatesLike(columns.get(i).type());
       expressions.add(context.coercion.toCommon(column, columns.get(i).type(), "UNION"));
     }
     return same ? query : new BoundQuery.Project(query, columns, List.copyOf(expressions));

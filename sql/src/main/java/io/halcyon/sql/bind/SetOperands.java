@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Query.SetOperator;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The operands of a list of like set operations over the same types. They become a balanced tree,
 /// so that thousands of them are a dozen levels deep. Not thread-safe.
@@ -25,7 +26,9 @@ final class SetOperands {
   /// Returns whether the next operation, whose result has some columns, belongs to the list.
   boolean accepts(Query.SetOperation next, List<OutputColumn> common) {
     return next.continues(first)
-        && Lists.map(common, OutputColumn::type).equals(Lists.map(columns, OutputColumn::type));
+        && Lists.map(common, OutputColumn::type).equals(Lists.map(columns, OutputColumn::type))
+        && IntStream.range(0, common.size())
+            .allMatch(i -> common.get(i).type().collatesLike(columns.get(i).type()));
   }
 
   void add(Query.SetOperation next, BoundQuery right, List<OutputColumn> common) {

@@ -14,6 +14,7 @@ final class SortKeys {
   ///
   /// @throws SqlError if they cannot
   static void requireEquality(BoundExpression expression) {
+    Collations.requireDeterminate(expression.type(), expression.at());
     if (!Order.exists(expression.type())) {
       throw new SqlError(
           SqlState.UNDEFINED_FUNCTION,
@@ -43,6 +44,7 @@ final class SortKeys {
                             + " families.");
           };
     }
+    Collations.requireDeterminate(key.type(), key.at());
     if (!Order.exists(key.type())) {
       throw new SqlError(
               SqlState.UNDEFINED_FUNCTION,

@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -30,6 +31,15 @@ public final class TypeBinder {
 
   /// A type with its modifier, which is -1 if there is none.
   public record Typed(SqlType type, int modifier) {}
+
+  /// Returns a declared type with the collation of a `COLLATE` clause, or else with its default
+  /// one.
+  public SqlType collated(SqlType type, @Nullable QualifiedName clause) {
+    Collations collations = new Collations(catalog);
+    return clause == null
+        ? collations.orDefault(type)
+        : collations.named(type, clause, clause.at());
+  }
 
   /// Returns what a type name means.
   public Typed bind(TypeName name) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.OperatorBinder.Resolved;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.CollationUse;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -122,7 +123,8 @@ final class ValueBinder {
       }
       converted.add(made);
     }
-    return new BoundExpression.ArrayConstructor(at, wanted, -1, List.copyOf(converted), nested);
+    return new BoundExpression.ArrayConstructor(
+        at, coercion.collations.derived(wanted, converted), -1, List.copyOf(converted), nested);
   }
 
   BoundExpression row(Expression.Row row) {
@@ -131,7 +133,12 @@ final class ValueBinder {
       // A literal waits for the type that the row may be converted to.
       boolean open =
           field.type().equals(Types.UNKNOWN) && !(field instanceof BoundExpression.Constant);
-      fields.add(open ? coercion.implicit(field, Types.TEXT) : field);
+      BoundExpression typed = open ? coercion.implicit(field, Types.TEXT) : field;
+      fields.add(
+          typed.type().equals(Types.UNKNOWN)
+              ? Collations.apply(
+                  typed, coercion.collations.derived(Types.TEXT, List.of(typed)).collation())
+              : typed);
     }
     return RowFields.row(fields, row.at());
   }
@@ -190,7 +197,8 @@ final class ValueBinder {
         && base.type().details() instanceof TypeDetails.Fields(var fields)) {
       List<String> names = fields.stream().map(TypeDetails.Field::name).toList();
       if (names.contains(field)) {
-        return RowFields.select(base, fields.get(names.indexOf(field)), names.indexOf(field));
+        return coercion.collations.orDefault(
+            RowFields.select(base, fields.get(names.indexOf(field)), names.indexOf(field)));
       }
     }
     List<Accessor> subscripts = new ArrayList<>();
@@ -215,6 +223,11 @@ final class ValueBinder {
         case Accessor.AllFields _ ->
             throw SqlError.unsupported("expansion of a row", indirection.at());
       }
+    }
+    if (base.type().equals(Types.HSTORE)) {
+      BoundExpression key =
+          new PartAssignment(context, expressions).hstoreKey(subscripts, indirection.at());
+      return expressions.calls().builtIn("fetchval", List.of(base, key), indirection.at());
     }
     return base.type().equals(Types.JSONB)
         ? jsonSubscript(base, subscripts, indirection.at())
@@ -318,8 +331,9 @@ final class ValueBinder {
 
   BoundExpression collate(Expression.Collate collate) {
     BoundExpression operand = expressions.bind(collate.operand());
-    Collations.require(collate.collation(), operand.type(), collate.at());
-    return operand;
+    return Collations.apply(
+        operand,
+        coercion.collations.named(operand.type(), collate.collation(), collate.at()).collation());
   }
 
   /// Binds a function with a syntax of its own.
@@ -394,6 +408,9 @@ final class ValueBinder {
           SqlState.UNDEFINED_FUNCTION,
           "could not identify a comparison function for type " + common);
     }
+    if (common.collation() != null) {
+      CollationUse.COMPARISON.require(common.collation());
+    }
     return new BoundExpression.Extreme(
         call.at(), common, Coercion.commonModifier(converted), greatest, converted);
   }
@@ -407,13 +424,14 @@ final class ValueBinder {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "NULLIF requires = operator to yield boolean", call.at());
     }
-    BoundExpression converted = coercion.implicit(left, equal.arguments().getFirst());
+    List<BoundExpression> both = context.operators.arguments(equal, List.of(left, right));
+    BoundExpression converted = both.getFirst();
     return new BoundExpression.NullIf(
         call.at(),
         converted.type(),
         converted.modifier(),
         equal.function(),
         converted,
-        coercion.implicit(right, equal.arguments().getLast()));
+        both.getLast());
   }
 }

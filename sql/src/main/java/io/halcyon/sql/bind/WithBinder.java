@@ -118,7 +118,7 @@ final class WithBinder {
       SetBinder sets = new SetBinder(queries, context, outer);
       inTerms = true;
       BoundQuery start = sets.side(terms.left());
-      List<OutputColumn> first = Lists.map(named(start.columns(), table), WithBinder::decided);
+      List<OutputColumn> first = Lists.map(named(start.columns(), table), WithBinder.this::decided);
       int declared = first.size();
       SearchAndCycle added =
           SearchAndCycle.areIn(table) ? new SearchAndCycle(context, queries, table, first) : null;
@@ -212,9 +212,12 @@ final class WithBinder {
   }
 
   /// A literal of the non-recursive term is text: the recursive term needs its type beforehand.
-  private static OutputColumn decided(OutputColumn column) {
+  private OutputColumn decided(OutputColumn column) {
     return column.type().equals(Types.UNKNOWN)
-        ? new OutputColumn(column.name(), Types.TEXT, -1)
+        ? new OutputColumn(
+            column.name(),
+            context.coercion.collations.orDefault(Types.TEXT.collated(column.type().collation())),
+            -1)
         : column;
   }
 
@@ -283,6 +286,14 @@ final class WithBinder {
                         TypeNames.display(all.type(), all.modifier())),
                 BoundTrees.start(SetBinder.cell(start, i, new Position(0))))
             .withHint("Cast the output of the non-recursive term to the correct type.");
+      }
+      if (!first.type().collatesLike(all.type())) {
+        throw new SqlError(
+                SqlState.COLLATION_MISMATCH,
+                "recursive query \"%s\" column %d has another collation in its non-recursive term than overall"
+                    .formatted(table, i + 1),
+                BoundTrees.start(SetBinder.cell(start, i, new Position(0))))
+            .withHint("Use the COLLATE clause to set the collation of the non-recursive term.");
       }
     }
   }

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
 /// | interval | months, days, microseconds |
 /// | timetz | microseconds, zone |
-/// | jsonb | its text, parsed again when it is read |
+/// | jsonb, hstore | JSON text, parsed again when it is read |
 /// | bit, varbit | its digits |
 /// | ranges, multiranges | the bounds of each part: 0 or 1 for below or above all, else `2 (length + 1) + whether above \| bytes` |
 /// | arrays | dimensions, each length and lower bound, then each element: 0 for NULL, or `length + 1 \| bytes` |
@@ -73,6 +73,7 @@ public final class ValueCodec {
           "timetz",
           "jsonb",
           "citext",
+          "hstore",
           "tsvector",
           "tsquery",
           "bit",
@@ -227,7 +228,7 @@ public final class ValueCodec {
       case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
-      case "jsonb" -> JsonText.read(in.utf8());
+      case "jsonb", "hstore" -> JsonText.read(in.utf8());
       case "bit", "varbit" -> new BitString(in.utf8());
       case "tsvector" -> SearchBytes.readVector(ByteBuffer.wrap(in.rest()));
       case "tsquery" -> SearchBytes.readQuery(ByteBuffer.wrap(in.rest()));

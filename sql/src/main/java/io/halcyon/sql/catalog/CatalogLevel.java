@@ -28,6 +28,9 @@ public final class CatalogLevel {
   /// from writers.
   public static final int INCREMENTAL = 12;
 
+  /// From this level on descriptors have collations.
+  public static final int COLLATIONS = 14;
+
   private static final int NESTED_TYPES = 11;
   private static final int EXTENSIONS = 11;
 
@@ -137,6 +140,7 @@ public final class CatalogLevel {
       case Descriptor _ when hasVectors(object) -> VECTORS;
       case TableDescriptor table when table.partitioned() || table.partition() != null ->
           PARTITIONING;
+      case Descriptor _ when hasCollations(object) || TextExtensionUse.in(object) -> COLLATIONS;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
           LOCAL_INDEXES;
       case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
@@ -240,6 +244,15 @@ public final class CatalogLevel {
 
   private static boolean isVector(int type) {
     return type == Types.VECTOR_OID || type == Types.VECTOR.arrayOid();
+  }
+
+  /// Earlier levels know four names, all of which mean code point order.
+  private static boolean hasCollations(Descriptor object) {
+    return object instanceof CollationDescriptor
+        || !CollationDescriptor.in(object).isEmpty()
+        || Lists.any(
+            CollationDescriptor.namesIn(Dependencies.texts(object)),
+            name -> !name.getLast().matches("C|POSIX|default|ucs_basic"));
   }
 
   private static boolean ordersJson(TableDescriptor table, IndexDescriptor index) {

@@ -98,6 +98,7 @@ final class CatalogObjects {
       case SchemaDescriptor schema -> schema.database();
       case Relation relation -> databaseOfSchema(relation.schema());
       case OwnType type -> databaseOfSchema(type.schema());
+      case CollationDescriptor collation -> databaseOfSchema(collation.schema());
       case FunctionDescriptor function -> databaseOfSchema(function.schema());
       case RoleDescriptor _, DatabaseDescriptor _ -> CatalogSnapshot.CLUSTER;
     };
@@ -148,6 +149,7 @@ final class CatalogObjects {
         each ->
             each instanceof Relation
                 || each instanceof OwnType
+                || each instanceof CollationDescriptor
                 || each instanceof FunctionDescriptor;
     objects.stream().filter(inSchema.negate()).forEach(this::add);
     BUILT_IN.forEach(this::addIfAbsent);
@@ -182,7 +184,8 @@ final class CatalogObjects {
       SqlType type =
           switch (own) {
             case EnumDescriptor listed -> listed.type();
-            case CompositeDescriptor composite -> composite.type(parts);
+            case CompositeDescriptor composite ->
+                composite.type(part -> withDefaultCollation(parts.apply(part), own));
             case DomainDescriptor domain ->
                 domain.type(
                     parts.apply(domain.type()),
@@ -197,6 +200,13 @@ final class CatalogObjects {
     }
     ResolvedType known = types.find(oid);
     return known == null ? Types.find(oid) : known.type();
+  }
+
+  private SqlType withDefaultCollation(SqlType field, OwnType owner) {
+    return field.collation() == null
+            && find(databaseOf(owner)) instanceof DatabaseDescriptor database
+        ? field.collated(database.collation())
+        : field;
   }
 
   private void addIfAbsent(Descriptor object) {

@@ -349,6 +349,10 @@ public final class CatalogSnapshot {
     return named(OwnType.class, schema, name);
   }
 
+  public @Nullable CollationDescriptor collation(int schema, String name) {
+    return named(CollationDescriptor.class, schema, name);
+  }
+
   /// Returns the tables with columns of a type, or of what is made of it.
   public List<TableDescriptor> having(OwnType type) {
     List<TableDescriptor> having = new ArrayList<>();

@@ -10,6 +10,8 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -229,8 +231,10 @@ public final class CatalogView implements Catalog {
   @Override
   public @Nullable SqlType type(List<String> name) {
     SqlType builtIn = Catalog.BUILT_IN.type(name);
-    // Users had types of this name before it was built in.
-    if (builtIn != null && !(builtIn.equals(Types.VECTOR) && ownType(name) != null)) {
+    // Users had types of these names before they were built in.
+    if (builtIn != null
+        && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
+            && ownType(name) != null)) {
       return builtIn;
     }
     OwnType own = ownType(name);
@@ -248,6 +252,56 @@ public final class CatalogView implements Catalog {
     return of == null
         ? null
         : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
+  }
+
+  /// Predefined collations come first, so that a new one cannot change what a stored text means.
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    CollationDescriptor own = ownCollation(name);
+    if (own != null) {
+      return own.definition().refreshed();
+    }
+    Collation found = Catalog.BUILT_IN.collation(name);
+    return Collation.DEFAULT.equals(found)
+        ? Objects.requireNonNullElse(defaultCollation(), Collation.DEFAULT)
+        : found;
+  }
+
+  /// Returns the user's collation that a name means; null if it means none.
+  public @Nullable CollationDescriptor ownCollation(List<String> name) {
+    if (Catalog.BUILT_IN.collation(name) != null) {
+      return null;
+    }
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      CollationDescriptor found =
+          schema == null ? null : snapshot.collation(schema.id(), name.getLast());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return snapshot.find(oid) instanceof CollationDescriptor own
+        ? own.name()
+        : Catalog.BUILT_IN.collationName(oid);
+  }
+
+  /// Returns the name of a collation as SQL, with its schema unless it is found without.
+  public String collationText(int oid) {
+    return snapshot.find(oid) instanceof CollationDescriptor own
+            && !own.equals(ownCollation(List.of(own.name())))
+        ? QuotedName.joined(List.of(snapshot.schemaName(own.schema()), own.name()))
+        : QuotedName.of(collationName(oid));
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    Collation stored = snapshot.database().collation();
+    return stored == null ? null : stored.refreshed();
   }
 
   /// Returns the type of a name that users have made; null if there is none.

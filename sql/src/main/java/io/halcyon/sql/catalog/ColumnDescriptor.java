@@ -1,6 +1,8 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///   NULL
 /// @param domain OID of the domain over the type that the column is of; 0 for none
 /// @param ownType the type itself if it is not built in; the catalog fills it in
+/// @param collation with the version of ICU that its keys are made by; null for code points
 public record ColumnDescriptor(
     int id,
     String name,
@@ -31,7 +34,15 @@ public record ColumnDescriptor(
     @Nullable String missing,
     @Nullable String comment,
     int domain,
-    @JsonIgnore @Nullable SqlType ownType) {
+    @JsonIgnore @Nullable SqlType ownType,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation) {
+
+  public ColumnDescriptor {
+    if (ownType != null || collation != null) {
+      ownType = (ownType == null ? Types.byOid(type) : ownType).collated(collation);
+    }
+  }
+
   /// Whether the system makes the value.
   public enum Generated {
     NO,
@@ -66,7 +77,8 @@ public record ColumnDescriptor(
         missing,
         comment,
         type.domain() == null ? 0 : type.domain().oid(),
-        type.details() == null && type.domain() == null ? null : type);
+        type.details() == null && type.domain() == null ? null : type,
+        type.collation());
   }
 
   public SqlType sqlType() {
@@ -99,7 +111,9 @@ public record ColumnDescriptor(
     return new ColumnDescriptor(
         id,
         name,
-        known == null ? Objects.requireNonNull(types.apply(type), () -> "no type " + type) : known,
+        known == null
+            ? Objects.requireNonNull(types.apply(type), () -> "no type " + type)
+            : known.collated(collation),
         modifier,
         notNull,
         defaultText,
@@ -134,6 +148,23 @@ public record ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, defaultText, generated, true, missing, comment);
   }
 
+  public ColumnDescriptor collated(@Nullable Collation by) {
+    return new ColumnDescriptor(
+        id,
+        name,
+        type,
+        modifier,
+        notNull,
+        defaultText,
+        generated,
+        hidden,
+        missing,
+        comment,
+        domain,
+        ownType,
+        by);
+  }
+
   public ColumnDescriptor withNotNull(boolean value) {
     return new ColumnDescriptor(
         id, name, sqlType(), modifier, value, defaultText, generated, hidden, missing, comment);
@@ -158,7 +189,8 @@ public record ColumnDescriptor(
         text,
         comment,
         domain,
-        ownType);
+        ownType,
+        collation);
   }
 
   public ColumnDescriptor commented(@Nullable String text) {

@@ -1,8 +1,10 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Collation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///   that of {@link RoleDescriptor#PUBLIC}
 /// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} though that is
 ///   not stored
+/// @param collation the default of its texts; null for code points
 public record DatabaseDescriptor(
     int id,
     String name,
@@ -23,7 +26,8 @@ public record DatabaseDescriptor(
     Set<Privilege> ofEverybody,
     Map<Integer, Map<String, String>> settings,
     boolean impliesPublic,
-    @Nullable String comment)
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation)
     implements Descriptor {
   /// PostgreSQL's OID of `postgres`.
   public static final int FIRST_ID = 5;
@@ -36,7 +40,7 @@ public record DatabaseDescriptor(
 
   /// The one that is there without being made, and stays.
   public static final DatabaseDescriptor FIRST =
-      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null);
+      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null);
 
   public DatabaseDescriptor {
     ofEverybody = Set.copyOf(ofEverybody);
@@ -45,7 +49,7 @@ public record DatabaseDescriptor(
 
   /// Returns a new one.
   public static DatabaseDescriptor of(int id, String name) {
-    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null);
+    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null);
   }
 
   /// Returns the error for a name that none has.
@@ -56,16 +60,17 @@ public record DatabaseDescriptor(
 
   public DatabaseDescriptor named(String other) {
     return new DatabaseDescriptor(
-        id, other, allowsConnections, ofEverybody, settings, impliesPublic, comment);
+        id, other, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation);
   }
 
   public DatabaseDescriptor allowingConnections(boolean allows) {
-    return new DatabaseDescriptor(id, name, allows, ofEverybody, settings, impliesPublic, comment);
+    return new DatabaseDescriptor(
+        id, name, allows, ofEverybody, settings, impliesPublic, comment, collation);
   }
 
   public DatabaseDescriptor grantingEverybody(Set<Privilege> allowed) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, allowed, settings, impliesPublic, comment);
+        id, name, allowsConnections, allowed, settings, impliesPublic, comment, collation);
   }
 
   /// Returns the settings that are for a role by itself.
@@ -78,16 +83,21 @@ public record DatabaseDescriptor(
     all.put(role.id(), Map.copyOf(values));
     all.values().removeIf(Map::isEmpty);
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, all, impliesPublic, comment);
+        id, name, allowsConnections, ofEverybody, all, impliesPublic, comment, collation);
   }
 
   public DatabaseDescriptor withoutImpliedPublic() {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, false, comment);
+        id, name, allowsConnections, ofEverybody, settings, false, comment, collation);
   }
 
   public DatabaseDescriptor commented(@Nullable String text) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, impliesPublic, text);
+        id, name, allowsConnections, ofEverybody, settings, impliesPublic, text, collation);
+  }
+
+  public DatabaseDescriptor collated(@Nullable Collation by) {
+    return new DatabaseDescriptor(
+        id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, by);
   }
 }

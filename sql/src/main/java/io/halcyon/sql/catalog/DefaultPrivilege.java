@@ -64,7 +64,7 @@ public record DefaultPrivilege(
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
         case FunctionDescriptor _ -> FUNCTIONS;
-        case OwnType _, RoleDescriptor _ -> null;
+        case CollationDescriptor _, OwnType _, RoleDescriptor _ -> null;
       };
     }
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.Collation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -141,6 +142,13 @@ public final class Dependencies {
     if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
       ids.add(schema.database());
     }
+    if (object instanceof CollationDescriptor collation) {
+      ids.add(collation.schema());
+    }
+    CollationDescriptor.in(object).stream()
+        .map(Collation::oid)
+        .filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID)
+        .forEach(ids::add);
     if (object instanceof OwnType type) {
       ids.add(type.schema());
     }
@@ -184,6 +192,7 @@ public final class Dependencies {
     for (Descriptor other : catalog.namedIn(texts, catalog.databaseOf(object))) {
       if ((other instanceof FunctionDescriptor function
               && Lists.any(texts, text -> calls(text, function, catalog)))
+          || (other instanceof CollationDescriptor collation && collation.namedIn(texts, catalog))
           || (other instanceof OwnType type && Lists.any(texts, text -> names(text, type)))) {
         ids.add(other.id());
       }
@@ -194,21 +203,23 @@ public final class Dependencies {
   /// Returns the OIDs of the types of an object's columns, fields or parameters that are not built
   /// in.
   static List<Integer> userTypes(Descriptor object) {
-    Stream<Integer> oids =
-        switch (object) {
-          case TableDescriptor table ->
-              table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain()));
-          case ViewDescriptor view -> view.types().stream();
-          case DomainDescriptor domain -> Stream.of(domain.type());
-          case CompositeDescriptor composite ->
-              composite.attributes().stream().map(CompositeDescriptor.Attribute::type);
-          case FunctionDescriptor function ->
-              Stream.concat(
-                  Stream.of(function.result(), function.stateType()),
-                  function.parameters().stream().map(FunctionDescriptor.Parameter::type));
-          default -> Stream.empty();
-        };
-    return oids.filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
+    return types(object).filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
+  }
+
+  static Stream<Integer> types(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table ->
+          table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain()));
+      case ViewDescriptor view -> view.types().stream();
+      case DomainDescriptor domain -> Stream.of(domain.type());
+      case CompositeDescriptor composite ->
+          composite.attributes().stream().map(CompositeDescriptor.Attribute::type);
+      case FunctionDescriptor function ->
+          Stream.concat(
+              Stream.of(function.result(), function.stateType()),
+              function.parameters().stream().map(FunctionDescriptor.Parameter::type));
+      default -> Stream.empty();
+    };
   }
 
   /// Returns the expressions of an object, and its query if it has one.

@@ -29,7 +29,9 @@ public final class Dependents {
   public List<Descriptor> of(Descriptor object) {
     List<Descriptor> found = byId(object);
     found.addAll(catalog.referring(object.id()));
-    if (object instanceof OwnType || object instanceof FunctionDescriptor) {
+    if (object instanceof OwnType
+        || object instanceof FunctionDescriptor
+        || object instanceof CollationDescriptor) {
       found.addAll(byName(object));
     }
     Map<Integer, Descriptor> distinct = new TreeMap<>();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = TableDescriptor.class, name = "table"),
   @JsonSubTypes.Type(value = ViewDescriptor.class, name = "view"),
   @JsonSubTypes.Type(value = SequenceDescriptor.class, name = "sequence"),
+  @JsonSubTypes.Type(value = CollationDescriptor.class, name = "collation"),
   @JsonSubTypes.Type(value = EnumDescriptor.class, name = "enum"),
   @JsonSubTypes.Type(value = DomainDescriptor.class, name = "domain"),
   @JsonSubTypes.Type(value = CompositeDescriptor.class, name = "composite"),
@@ -25,6 +26,7 @@ public sealed interface Descriptor
         ViewDescriptor,
         SequenceDescriptor,
         OwnType,
+        CollationDescriptor,
         FunctionDescriptor,
         RoleDescriptor {
   /// Returns its identity, which is its OID as well, and the number of its keys.

@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -22,7 +24,8 @@ public record DomainDescriptor(
     boolean notNull,
     @Nullable String defaultText,
     List<CheckDescriptor> checks,
-    @Nullable String comment)
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation)
     implements OwnType {
   /// What is added to a domain's id for the OID of its arrays. Nothing of these is stored.
   private static final int ARRAYS_FROM = 1 << 28;
@@ -71,8 +74,9 @@ public record DomainDescriptor(
   public SqlType type(SqlType over, String schemaName) {
     List<Domain.Check> conditions =
         checks.stream().map(check -> new Domain.Check(check.name(), check.condition())).toList();
-    return over.declaredAs(
-        new Domain(id, schemaName, name, modifier, notNull, defaultText, conditions, null));
+    return over.collated(collation)
+        .declaredAs(
+            new Domain(id, schemaName, name, modifier, notNull, defaultText, conditions, null));
   }
 
   @Override
@@ -83,26 +87,27 @@ public record DomainDescriptor(
   @Override
   public DomainDescriptor named(int newSchema, String newName) {
     return new DomainDescriptor(
-        id, newSchema, newName, type, modifier, notNull, defaultText, checks, comment);
+        id, newSchema, newName, type, modifier, notNull, defaultText, checks, comment, collation);
   }
 
   @Override
   public DomainDescriptor commented(@Nullable String text) {
     return new DomainDescriptor(
-        id, schema, name, type, modifier, notNull, defaultText, checks, text);
+        id, schema, name, type, modifier, notNull, defaultText, checks, text, collation);
   }
 
   public DomainDescriptor withNotNull(boolean value) {
     return new DomainDescriptor(
-        id, schema, name, type, modifier, value, defaultText, checks, comment);
+        id, schema, name, type, modifier, value, defaultText, checks, comment, collation);
   }
 
   public DomainDescriptor withDefault(@Nullable String text) {
-    return new DomainDescriptor(id, schema, name, type, modifier, notNull, text, checks, comment);
+    return new DomainDescriptor(
+        id, schema, name, type, modifier, notNull, text, checks, comment, collation);
   }
 
   public DomainDescriptor withChecks(List<CheckDescriptor> newChecks) {
     return new DomainDescriptor(
-        id, schema, name, type, modifier, notNull, defaultText, newChecks, comment);
+        id, schema, name, type, modifier, notNull, defaultText, newChecks, comment, collation);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Comparator;
@@ -114,6 +115,7 @@ public record IndexDescriptor(
   /// @param terms what an inverted index takes of its values; null in an ordered index
   /// @param exclusion null unless the index is that of an exclusion constraint
   /// @param vector null unless it is the one part of a vector index, which is inverted
+  /// @param collation null for that of the column, or for an expression in code point order
   public record Part(
       int column,
       @Nullable String expression,
@@ -122,35 +124,39 @@ public record IndexDescriptor(
       boolean nullsFirst,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VectorIndexOptions vector) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VectorIndexOptions vector,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation) {
     /// A part of an ordered index.
     public Part(
         int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
-      this(column, expression, type, descending, nullsFirst, null, null, null);
+      this(column, expression, type, descending, nullsFirst, null, null, null, null);
     }
 
     /// Returns the same part over another table's column.
     Part onColumn(int id) {
-      return new Part(id, expression, type, descending, nullsFirst, terms, exclusion, vector);
+      return new Part(
+          id, expression, type, descending, nullsFirst, terms, exclusion, vector, collation);
     }
 
     Part withExpression(String text, int newType) {
-      return new Part(0, text, newType, descending, nullsFirst, terms, exclusion, vector);
+      return new Part(
+          0, text, newType, descending, nullsFirst, terms, exclusion, vector, collation);
     }
 
     /// Returns it as a part of an inverted index.
     public Part inverted(OperatorClass by) {
-      return new Part(column, expression, type, descending, nullsFirst, by, null, null);
+      return new Part(column, expression, type, descending, nullsFirst, by, null, null, collation);
     }
 
     /// Returns it as the part of a vector index.
     public Part clustered(OperatorClass by, VectorIndexOptions options) {
-      return new Part(column, expression, type, descending, nullsFirst, by, null, options);
+      return new Part(
+          column, expression, type, descending, nullsFirst, by, null, options, collation);
     }
 
     /// Returns it as a part of an exclusion constraint.
     public Part excluding(Exclusion by) {
-      return new Part(column, expression, type, descending, nullsFirst, null, by, null);
+      return new Part(column, expression, type, descending, nullsFirst, null, by, null, collation);
     }
 
     /// Returns the operator of a part of an exclusion constraint.
@@ -158,8 +164,17 @@ public record IndexDescriptor(
       return Objects.requireNonNull(exclusion).operator();
     }
 
-    /// Returns the type of its values.
+    public Part collated(@Nullable Collation by) {
+      return new Part(
+          column, expression, type, descending, nullsFirst, terms, exclusion, vector, by);
+    }
+
+    /// Returns the type of its values, with the collation of its keys.
     public SqlType typeIn(TableDescriptor table) {
+      return collation == null ? declaredIn(table) : declaredIn(table).collated(collation);
+    }
+
+    private SqlType declaredIn(TableDescriptor table) {
       if (column != 0) {
         return table.columnById(column).sqlType();
       }
@@ -244,6 +259,11 @@ public record IndexDescriptor(
   /// Returns {@link #columns} in the order in which they were written.
   public List<Integer> writtenColumns() {
     return written().stream().map(Part::column).toList();
+  }
+
+  /// Returns whether the same values are equal in its keys as in the table's columns.
+  public boolean equatesLikeColumns(TableDescriptor table) {
+    return parts.stream().allMatch(part -> part.typeIn(table).equatesLike(part.declaredIn(table)));
   }
 
   public boolean isPublic() {

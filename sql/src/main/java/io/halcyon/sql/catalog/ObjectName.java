@@ -15,6 +15,7 @@ record ObjectName(int within, String name) {
     return switch (object) {
       case Relation relation -> relation.schema();
       case OwnType type -> type.schema();
+      case CollationDescriptor collation -> collation.schema();
       case FunctionDescriptor function -> -function.schema();
       case RoleDescriptor _ -> ROLES;
       case DatabaseDescriptor _ -> DATABASES;

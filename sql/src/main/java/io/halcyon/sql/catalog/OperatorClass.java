@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// What an inverted index takes of the values of a column, and so which conditions it serves
 /// (docs/adr/0073). The names are stored.
 public enum OperatorClass {
-  /// Scalars of `jsonb` with their paths, and the keys at its top: `@>`, `?`, `?|`, `?&`.
+  /// Scalars of `jsonb` or `hstore` with their paths, and the keys at its top: `@>`, `?`, `?|`,
+  /// `?&`.
   JSONB_OPS,
   /// Scalars of `jsonb` with their paths: `@>`.
   JSONB_PATH_OPS,
@@ -46,13 +47,16 @@ public enum OperatorClass {
     if (type.equals(Types.TSVECTOR)) {
       return TSVECTOR_OPS;
     }
-    return type.isArray() ? ARRAY_OPS : type.equals(Types.JSONB) ? JSONB_OPS : SCALAR;
+    return type.isArray()
+        ? ARRAY_OPS
+        : type.equals(Types.JSONB) || type.equals(Types.HSTORE) ? JSONB_OPS : SCALAR;
   }
 
   /// Returns the one of a name; null if there is none.
   public static @Nullable OperatorClass named(String name, SqlType type) {
     return switch (name) {
-      case "jsonb_ops" -> JSONB_OPS;
+      case "jsonb_ops" -> type.equals(Types.HSTORE) ? null : JSONB_OPS;
+      case "gin_hstore_ops", "gist_hstore_ops" -> type.equals(Types.HSTORE) ? JSONB_OPS : null;
       case "jsonb_path_ops" -> JSONB_PATH_OPS;
       case "tsvector_ops" -> TSVECTOR_OPS;
       case "array_ops" -> ARRAY_OPS;
@@ -63,9 +67,9 @@ public enum OperatorClass {
 
   public boolean accepts(SqlType type) {
     return switch (this) {
-      case JSONB_OPS, JSONB_PATH_OPS -> type.equals(Types.JSONB);
+      case JSONB_PATH_OPS -> type.equals(Types.JSONB);
       case GIN_TRGM_OPS -> type.equals(Types.TEXT) || type.equals(Types.VARCHAR);
-      case ARRAY_OPS, TSVECTOR_OPS, SCALAR -> usual(type) == this;
+      case JSONB_OPS, ARRAY_OPS, TSVECTOR_OPS, SCALAR -> usual(type) == this;
       case VECTOR_L2_OPS, VECTOR_IP_OPS, VECTOR_COSINE_OPS, VECTOR_L1_OPS ->
           type.equals(Types.VECTOR);
     };

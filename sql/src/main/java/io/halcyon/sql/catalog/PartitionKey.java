@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -60,15 +61,16 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
                     : part.withExpression(respelled.apply(part.expression()), part.type())));
   }
 
-  /// Returns it with other ids for the types of its expressions.
+  /// Returns it with other ids for its types and collations.
   public PartitionKey renumbered(IntUnaryOperator ids) {
-    return new PartitionKey(
-        strategy,
-        Lists.map(
-            parts,
-            part ->
-                part.expression() == null
-                    ? part
-                    : part.withExpression(part.expression(), ids.applyAsInt(part.type()))));
+    return new PartitionKey(strategy, Lists.map(parts, part -> renumbered(part, ids)));
+  }
+
+  private static IndexDescriptor.Part renumbered(IndexDescriptor.Part part, IntUnaryOperator ids) {
+    Collation old = part.collation();
+    return (part.expression() == null
+            ? part
+            : part.withExpression(part.expression(), ids.applyAsInt(part.type())))
+        .collated(old == null ? null : old.withOid(ids.applyAsInt(old.oid())));
   }
 }

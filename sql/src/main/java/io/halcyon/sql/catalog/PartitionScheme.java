@@ -143,6 +143,12 @@ public final class PartitionScheme {
 
   /// Returns the position of the partition that accepts a key, or {@link #NONE}.
   public int find(List<Object> key) {
+    for (SqlType type : types) {
+      if (strategy == PartitionKey.Strategy.RANGE || type.isNondeterministic()) {
+        type.requireCurrentKeys(
+            "Detach the partitions and attach them to a new partitioned table.");
+      }
+    }
     return switch (strategy) {
       case LIST -> listed.getOrDefault(key.getFirst(), defaultPosition);
       case HASH -> withHash(PartitionHash.of(types, key));

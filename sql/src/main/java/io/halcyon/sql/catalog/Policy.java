@@ -61,7 +61,8 @@ public record Policy(
           Map.of(),
           null,
           null,
-          List.of());
+          List.of(),
+          Map.of());
     }
 
     private static int seen(Used used, CatalogSnapshot catalog) {

@@ -36,7 +36,8 @@ public record Routine(
   /// @param given the types of the arguments, as the binder has converted them
 
   public Routine taking(List<SqlType> given) {
-    if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)) {
+    if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)
+        && !Lists.any(given, each -> each.collation() != null)) {
       return this;
     }
     List<OutputColumn> columns = Lists.map(results, each -> resolved(each, given));
@@ -45,7 +46,7 @@ public record Routine(
     return new Routine(
         descriptor,
         signature,
-        Lists.map(parameters, each -> resolved(each, given)),
+        Lists.map(parameters, each -> collated(resolved(each, given), given)),
         row ? OutputColumn.fieldsOf(first) : columns,
         returnsRow || row,
         reach,
@@ -57,5 +58,16 @@ public record Routine(
             instanceof Polymorphism.Solution(_, SqlType type)
         ? new OutputColumn(column.name(), type, column.modifier())
         : column;
+  }
+
+  /// Parameters take the collation of the call, which the binder has given to all its arguments.
+  private static OutputColumn collated(OutputColumn parameter, List<SqlType> given) {
+    for (SqlType type : given) {
+      if (type.collation() != null) {
+        return new OutputColumn(
+            parameter.name(), parameter.type().collated(type.collation()), parameter.modifier());
+      }
+    }
+    return parameter;
   }
 }

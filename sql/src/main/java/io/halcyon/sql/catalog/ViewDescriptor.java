@@ -6,6 +6,8 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param options {@link #BARRIER} and {@link #INVOKER}, as far as anything was said of them
 /// @param check its `CHECK OPTION`; null for none
 /// @param triggers by their names; each is called for each row `INSTEAD OF` a change
+/// @param collations of the columns that have one, by position
 public record ViewDescriptor(
     int id,
     int schema,
@@ -40,7 +43,8 @@ public record ViewDescriptor(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Boolean> options,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CheckOption check,
     @Nullable String comment,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Collation> collations)
     implements Descriptor, Relation {
   /// No condition of its reader's gets to see the rows that it leaves out.
   public static final String BARRIER = "security_barrier";
@@ -55,6 +59,7 @@ public record ViewDescriptor(
     // Absent in what earlier versions have stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
     options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
+    collations = Map.copyOf(Objects.requireNonNullElse(collations, Map.of()));
     triggers =
         triggers == null
             ? List.of()
@@ -77,28 +82,76 @@ public record ViewDescriptor(
 
   public ViewDescriptor with(Map<String, Boolean> others, @Nullable CheckOption checked) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, names, others, checked, comment,
-        triggers);
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        others,
+        checked,
+        comment,
+        triggers,
+        collations);
   }
 
   /// Returns it with other names for its columns, or another text that means the same.
   public ViewDescriptor spelled(List<String> others, String text) {
     return new ViewDescriptor(
-        id, schema, name, others, types, modifiers, text, uses, names, options, check, comment,
-        triggers);
+        id,
+        schema,
+        name,
+        others,
+        types,
+        modifiers,
+        text,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
   }
 
   /// Returns it under another name.
   public ViewDescriptor named(int place, String newName) {
     return new ViewDescriptor(
-        id, place, newName, columns, types, modifiers, query, uses, names, options, check, comment,
-        triggers);
+        id,
+        place,
+        newName,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
   }
 
   public ViewDescriptor commented(@Nullable String text) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, names, options, check, text,
-        triggers);
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        text,
+        triggers,
+        collations);
   }
 
   /// Returns it with a trigger in the place of another; either may be null.
@@ -108,8 +161,20 @@ public record ViewDescriptor(
         Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
             .toList();
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, names, options, check, comment,
-        others);
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        others,
+        collations);
   }
 
   /// Returns the triggers that are called in place of a change.
@@ -119,8 +184,20 @@ public record ViewDescriptor(
 
   ViewDescriptor naming(Map<String, Relation.Found> others) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, others, options, check, comment,
-        triggers);
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        others,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
   }
 
   /// Returns it as the binder sees it.
@@ -129,7 +206,7 @@ public record ViewDescriptor(
     for (int i = 0; i < columns.size(); i++) {
       shown.add(
           new RelationDescriptor.Column(
-              columns.get(i), catalog.type(types.get(i)), modifiers.get(i), false, false));
+              columns.get(i), typeOf(i, catalog), modifiers.get(i), false, false));
     }
     return new RelationDescriptor(
         id,
@@ -139,5 +216,10 @@ public record ViewDescriptor(
         shown,
         RelationDescriptor.Kind.VIEW,
         (Query) Parser.stored(query));
+  }
+
+  /// Returns the type of the column at a position, with its collation.
+  public SqlType typeOf(int column, CatalogSnapshot catalog) {
+    return catalog.type(types.get(column)).collated(collations.get(column));
   }
 }

@@ -162,7 +162,8 @@ final class SealedEngine implements EngineSession {
       throw refusal("name the type of a table's rows");
     }
     // Those of text search are built in, and so never renamed.
-    if (Types.namesObjects(expression.type()) && !expression.type().name().equals("regconfig")) {
+    if (Types.namesObjects(expression.type())
+        && !expression.type().name().matches("regconfig|regdictionary")) {
       throw refusal("name objects of the catalog");
     }
     if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {

@@ -4,6 +4,8 @@ import io.halcyon.core.key.Hashes;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.CollatedText;
 import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.LongVector;
@@ -70,6 +72,9 @@ public final class GroupKey {
     if (value instanceof Double number) {
       return number == 0 ? (Double) 0.0 : number;
     }
+    if (value instanceof String text && type.isNondeterministic()) {
+      return new Bytes(CollatedText.key(type, text));
+    }
     if (value instanceof String text && type.oid() == Types.BPCHAR_OID) {
       return Order.withoutPadding(text);
     }
@@ -77,9 +82,10 @@ public final class GroupKey {
       return LetterCase.lower(text);
     }
     if (value instanceof SqlArray(SqlType element, int[] lengths, int[] lowerBounds, var elements)
-        && hasLookalikes(element)) {
+        && (hasLookalikes(element) || type.isNondeterministic())) {
+      SqlType collated = element.collated(type.collation());
       @Nullable Object[] same = elements.clone();
-      Arrays.setAll(same, i -> normalized(element, elements[i]));
+      Arrays.setAll(same, i -> normalized(collated, elements[i]));
       return new SqlArray(element, lengths, lowerBounds, same);
     }
     if (value instanceof Row row) {

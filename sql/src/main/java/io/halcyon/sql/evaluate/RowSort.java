@@ -140,7 +140,7 @@ public final class RowSort {
       return Code.EXACT;
     }
     return switch (type.name()) {
-      case "text", "varchar", "name" -> Code.TEXT;
+      case "text", "varchar", "name" -> type.hasLinguisticOrder() ? Code.NONE : Code.TEXT;
       case "numeric", "uuid" -> Code.ROUGH;
       default -> Code.NONE;
     };

@@ -1,16 +1,18 @@
 package io.halcyon.sql.fragment;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +69,23 @@ public final class ExpressionCodec {
   ///
   /// @param width how many columns rows have
   public static boolean writes(BoundExpression expression, int width) {
-    return writes(expression, width, 0);
+    return writes(expression, width, 0)
+        && (!needsVersion14(expression) || provesVersion14(expression));
+  }
+
+  private static boolean needsVersion14(BoundExpression expression) {
+    SqlType type = expression.type();
+    return type.hasLinguisticOrder()
+        || (Extension.has(type) && Extension.of(type) != Extension.CITEXT)
+        || Lists.any(BoundTrees.functions(expression), Extension::needsVersion14)
+        || BoundTrees.anyChild(expression, ExpressionCodec::needsVersion14);
+  }
+
+  /// A table can have such a column only once all nodes are upgraded.
+  private static boolean provesVersion14(BoundExpression expression) {
+    return expression instanceof BoundExpression.Column
+        ? needsVersion14(expression)
+        : BoundTrees.anyChild(expression, ExpressionCodec::provesVersion14);
   }
 
   private static boolean writes(BoundExpression expression, int width, int depth) {
@@ -106,6 +124,8 @@ public final class ExpressionCodec {
     return function.volatility() == Function.Volatility.IMMUTABLE
         && !function.returnsSet()
         && Kernels.has(function)
+        // Hashing passwords is slow by design, and would hold up a node.
+        && !(Extension.needsVersion14(function) && Extension.of(function) == Extension.PGCRYPTO)
         && Functions.find(function.id()) != null;
   }
 
@@ -209,7 +229,7 @@ public final class ExpressionCodec {
 
   private static void head(Kind kind, BoundExpression expression, ByteSink out) {
     out.octet(kind.code);
-    out.unsigned(expression.type().oid());
+    TypeCodec.writeEvaluated(expression.type(), out);
     out.signed(expression.modifier());
   }
 
@@ -283,7 +303,7 @@ public final class ExpressionCodec {
               NOWHERE, function, every, sides.getFirst(), sides.getLast());
         }
         case COLUMN, CONSTANT, CALL, CASE, PLACEHOLDER, COALESCE, NULL_IF, EXTREME, RELABEL ->
-            typed(kind, Types.byOid((int) in.unsigned()), (int) in.signed(), depth);
+            typed(kind, TypeCodec.readEvaluated(in), (int) in.signed(), depth);
       };
     }
 

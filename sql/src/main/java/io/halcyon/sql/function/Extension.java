@@ -27,7 +27,10 @@ public enum Extension {
   BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN"),
   CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
   BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST"),
-  VECTOR("vector", "0.8.1", "vector data type and ivfflat and hnsw access methods");
+  VECTOR("vector", "0.8.1", "vector data type and ivfflat and hnsw access methods"),
+  HSTORE("hstore", "1.8", "data type for storing sets of (key, value) pairs"),
+  UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
+  FUZZYSTRMATCH("fuzzystrmatch", "1.1", "determine similarities and distance between strings");
 
   /// The OIDs of their types, functions and operators lie between those of PostgreSQL's own objects
   /// and those of users'.
@@ -51,8 +54,26 @@ public enum Extension {
   private static final NavigableMap<Integer, Extension> BY_FIRST_FUNCTION =
       new TreeMap<>(
           Map.of(
-              15_700, VECTOR, 16_000, AMCHECK, 16_001, UUID_OSSP, 16_011, PGCRYPTO, 16_019, PG_TRGM,
-              16_200, CITEXT));
+              15_100,
+              HSTORE,
+              15_200,
+              UNACCENT,
+              15_210,
+              FUZZYSTRMATCH,
+              15_250,
+              PGCRYPTO,
+              15_700,
+              VECTOR,
+              16_000,
+              AMCHECK,
+              16_001,
+              UUID_OSSP,
+              16_011,
+              PGCRYPTO,
+              16_019,
+              PG_TRGM,
+              16_200,
+              CITEXT));
 
   private final String sqlName;
   private final String version;
@@ -83,6 +104,11 @@ public enum Extension {
   public static @Nullable Extension ofFunctions(String name) {
     List<Function> all = Functions.named(name);
     return all.isEmpty() || Lists.any(all, each -> of(each) == null) ? null : of(all.getFirst());
+  }
+
+  /// Returns whether processes know a function only from cluster version 14 on.
+  public static boolean needsVersion14(Function function) {
+    return function.id() >= 15_100 && function.id() < 15_400;
   }
 
   /// Returns those of their functions that have a name.

@@ -47,7 +47,6 @@ final class CatalogFunctions {
     for (String kind :
         List.of(
             "operator",
-            "collation",
             "opclass",
             "opfamily",
             "conversion",

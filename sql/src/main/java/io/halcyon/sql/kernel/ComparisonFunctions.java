@@ -15,7 +15,7 @@ import java.util.Map;
 /// The comparison operators of all types.
 final class ComparisonFunctions {
   /// Endings of PostgreSQL's names.
-  private static final Map<String, Comparison> ENDINGS =
+  static final Map<String, Comparison> ENDINGS =
       Map.of(
           "eq", Comparison.EQUAL,
           "ne", Comparison.UNEQUAL,

@@ -42,6 +42,8 @@ public final class JsonBuild {
     switch (value) {
       case null -> json.append("null");
       case Boolean bool -> json.append(bool);
+      case Json pairs when type.equals(Types.HSTORE) ->
+          appendScalar(json, Types.JSONB, pairs, session);
       case SqlArray array -> appendArray(json, array, lines, session);
       case Row row -> appendRow(json, row, lines, session);
       default -> appendScalar(json, type, value, session);

@@ -39,6 +39,7 @@ public final class Kernels {
     PartitionFunctions.define(TABLE);
     CatalogFunctions.define(TABLE);
     EnumFunctions.define(TABLE);
+    CollationFunctions.define(TABLE);
     AdvisoryLockFunctions.define(TABLE);
     NotificationFunctions.define(TABLE);
     SignalFunctions.define(TABLE);
@@ -59,6 +60,9 @@ public final class Kernels {
     TrigramFunctions.define(TABLE);
     SearchFunctions.define(TABLE);
     CitextFunctions.define(TABLE);
+    HstoreFunctions.define(TABLE);
+    FuzzyMatchFunctions.define(TABLE);
+    CryptoFunctions.define(TABLE);
   }
 
   private Kernels() {}
@@ -82,7 +86,8 @@ public final class Kernels {
                   session);
       return new RowKernel(call, function.strict(), types.result().carrier());
     }
-    @Nullable Kernel kernel = TABLE.kernel(function.implementation());
+    Kernel collated = CollatedKernels.of(function, types);
+    @Nullable Kernel kernel = collated == null ? TABLE.kernel(function.implementation()) : collated;
     if (kernel != null) {
       return kernel;
     }

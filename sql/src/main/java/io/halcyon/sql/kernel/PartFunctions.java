@@ -31,6 +31,9 @@ public final class PartFunctions {
   ///
   /// @param a the whole, the value, and subscripts
   public static Object withPart(SqlType type, @Nullable Object[] a) {
+    if (type.equals(Types.HSTORE)) {
+      return HstoreFunctions.assigned(a);
+    }
     return type.isArray() ? assigned(Types.elementOf(type), a) : assigned((Json) a[0], a, 2);
   }
 

@@ -49,7 +49,7 @@ final class AlterParser {
     return switch (kind) {
       case TABLE, INDEX, SEQUENCE, VIEW, MATERIALIZED_VIEW, FOREIGN_TABLE ->
           relation(at, kind, start);
-      case DATABASE -> new DatabaseParser(grammar).alter(at, start);
+      case DATABASE -> new DatabaseParser(grammar).alter(at);
       case TYPE, DOMAIN -> new TypeDefinitionParser(grammar).alter(at, kind);
       case FUNCTION, PROCEDURE, ROUTINE -> new RoutineParser(grammar).alter(at, kind, start);
       case POLICY -> new TriggerParser(grammar).alterPolicy(at);
@@ -86,6 +86,10 @@ final class AlterParser {
     boolean ifExists = kind == ObjectKind.STATISTICS && names.ifExists();
     ObjectRef object = references.reference(kind);
     @Nullable Statement common = ifExists ? null : common(at, object, start);
+    if (common == null && kind == ObjectKind.COLLATION) {
+      cursor.expect("refresh", "version");
+      return new ObjectStatement.RefreshCollation(at, (ObjectRef.Named) object);
+    }
     return common != null ? common : new RefusedParser(grammar).alter(at, kind, start);
   }
 

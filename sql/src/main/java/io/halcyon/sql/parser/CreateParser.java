@@ -43,6 +43,7 @@ final class CreateParser {
           cursor.ahead(1, "mapping")
               ? new ForeignParser(grammar).createUserMapping(at, start)
               : new RoleParser(grammar).create(at);
+      case "collation" -> new DefinitionParser(grammar).createCollation(at);
       case "type" -> new TypeDefinitionParser(grammar).createType(at);
       case "domain" -> new TypeDefinitionParser(grammar).createDomain(at);
       case "function", "procedure" -> new RoutineParser(grammar).create(at, false);

@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -69,7 +70,7 @@ final class DatabaseParser {
     return new Option(at, null, name, value);
   }
 
-  Statement alter(Position at, int start) {
+  Statement alter(Position at) {
     String name = names.columnId();
     if (cursor.at("set", "tablespace")) {
       cursor.advance();
@@ -84,8 +85,8 @@ final class DatabaseParser {
     }
     if (cursor.accept("refresh")) {
       cursor.expect("collation", "version");
-      return new RefusedParser(grammar)
-          .refused(at, start, "ALTER DATABASE REFRESH COLLATION VERSION");
+      return new ObjectStatement.RefreshCollation(
+          at, new ObjectRef.Named(at, ObjectKind.DATABASE, new QualifiedName(at, List.of(name))));
     }
     ObjectRef database = AlterParser.named(at, ObjectKind.DATABASE, name);
     if (cursor.accept("rename")) {

@@ -1,10 +1,12 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.lexer.TokenKind;
+import java.util.List;
 import java.util.Locale;
 
 /// `CREATE` of the objects that extend PostgreSQL itself: aggregates, operators, casts, languages
@@ -48,7 +50,7 @@ final class DefinitionParser {
     return switch (word) {
       case "access" -> accessMethod();
       case "cast" -> cast();
-      case "collation" -> collation();
+
       case "default", "conversion" -> conversion();
       case "event" -> eventTrigger();
       case "operator" -> operator();
@@ -204,16 +206,13 @@ final class DefinitionParser {
     return "CAST";
   }
 
-  private String collation() {
+  Statement createCollation(Position at) {
     cursor.expect("collation");
-    names.ifNotExists();
-    names.anyName();
-    if (cursor.accept("from")) {
-      names.anyName();
-    } else {
-      options.definition();
-    }
-    return "COLLATION";
+    boolean ifNotExists = names.ifNotExists();
+    QualifiedName name = names.anyName();
+    QualifiedName from = cursor.accept("from") ? names.anyName() : null;
+    return new ObjectStatement.CreateCollation(
+        at, ifNotExists, name, from, from == null ? options.definition() : List.of());
   }
 
   private String conversion() {

@@ -66,7 +66,6 @@ final class RefusedParser {
   /// Reads `ALTER` of an object whose name has been read.
   Statement alter(Position at, ObjectKind kind, int start) {
     switch (kind) {
-      case COLLATION -> cursor.expect("refresh", "version");
       case EVENT_TRIGGER -> eventTrigger();
       case EXTENSION -> extension();
       case FOREIGN_DATA_WRAPPER -> new ForeignParser(grammar).alterWrapper();

@@ -102,7 +102,7 @@ final class ExpressionPrinter {
       case Binary binary -> binary(binary);
       case Expression.Collate collate -> {
         operand(collate.operand());
-        out.name(" COLLATE ", collate.collation());
+        out.name(" COLLATE ", out.spelling().collation(collate.collation()));
       }
       case Expression.AtTimeZone zoned -> {
         operand(zoned.operand());

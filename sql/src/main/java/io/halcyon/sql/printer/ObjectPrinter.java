@@ -47,6 +47,17 @@ final class ObjectPrinter {
         out.name(extension.name());
         options.keywords(extension.options());
       }
+      case ObjectStatement.CreateCollation collation -> {
+        out.raw("CREATE COLLATION ").when(collation.ifNotExists(), "IF NOT EXISTS ");
+        out.name(collation.name()).name(" FROM ", collation.from());
+        options.assigned(" (", collation.options());
+      }
+      case ObjectStatement.RefreshCollation(_, var object) ->
+          out.name("ALTER " + object.kind().words() + " ", object.name())
+              .raw(
+                  object.kind() == ObjectKind.DATABASE
+                      ? " REFRESH COLLATION VERSION"
+                      : " REFRESH VERSION");
       case ObjectStatement.CreateType type -> {
         out.name("CREATE TYPE ", type.name());
         body(type.body());

@@ -253,7 +253,9 @@ final class QueryPrinter {
   void columnType(ColumnType column) {
     out.name(column.name()).raw(" ");
     expressions.type(column.type());
-    out.name(" COLLATE ", column.collation());
+    if (column.collation() != null) {
+      out.name(" COLLATE ", out.spelling().collation(column.collation()));
+    }
   }
 
   private void functions(TableRef.Functions functions) {

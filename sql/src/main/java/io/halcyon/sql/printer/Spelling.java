@@ -26,6 +26,10 @@ public interface Spelling {
     return name;
   }
 
+  default QualifiedName collation(QualifiedName name) {
+    return name;
+  }
+
   default QualifiedName function(QualifiedName name) {
     return name;
   }

@@ -1,7 +1,9 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
@@ -26,7 +28,9 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.TypeDetails.Label;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -58,6 +62,12 @@ final class Choice {
   Choice(CatalogSnapshot saved, List<String> names, CatalogSnapshot target) {
     this.saved = saved;
     this.target = target;
+    if (!Collation.sameOrder(saved.database().collation(), target.database().collation())) {
+      throw new SqlError(
+          SqlState.COLLATION_MISMATCH,
+          "database \"%s\" has another locale in the cluster than in the backup"
+              .formatted(target.database().name()));
+    }
     known.put(saved.database().id(), target.database().id());
     List<TableDescriptor> tables = withPartitions(names);
     tables.forEach(table -> taken.put(table.id(), table));
@@ -134,6 +144,8 @@ final class Choice {
   /// Sees to the types and functions in the expressions of a table or domain, which are kept as
   /// text: any type of the same name will do.
   private void takeNamedBy(Descriptor user, String name) {
+    Lists.filter(saved.ofKind(CollationDescriptor.class), each -> each.usedBy(user, saved))
+        .forEach(this::collation);
     for (List<String> parts : typeNames(user)) {
       OwnType type = ownType(saved, parts);
       if (type != null && ownType(target, parts) == null) {
@@ -152,6 +164,23 @@ final class Choice {
       if (Dependencies.calls(user, function, saved)) {
         function(name, function);
       }
+    }
+  }
+
+  /// The cluster's collation of that name is used if it has the same order.
+  private void collation(CollationDescriptor collation) {
+    schema(collation.schema());
+    Integer schema = known.get(collation.schema());
+    CollationDescriptor there = schema == null ? null : target.collation(schema, collation.name());
+    if (there == null) {
+      taken.put(collation.id(), collation);
+    } else if (Collation.sameOrder(there.definition(), collation.definition())) {
+      known.put(collation.id(), there.id());
+    } else {
+      throw new SqlError(
+          SqlState.COLLATION_MISMATCH,
+          "the collation %s is defined differently in the cluster than in the backup: rename it first"
+              .formatted(named(collation.schema(), collation.name())));
     }
   }
 
@@ -268,6 +297,7 @@ final class Choice {
         there.type() == known.getOrDefault(domain.type(), domain.type())
             && there.modifier() == domain.modifier()
             && there.notNull() == domain.notNull()
+            && Collation.sameOrder(there.collation(), domain.collation())
             && conditions(there).equals(conditions(domain));
     if (!same) {
       throw new SqlError(
@@ -331,13 +361,19 @@ final class Choice {
     for (int id : key.referenced()) {
       ColumnDescriptor old = before.columnById(id);
       ColumnDescriptor column = now.column(old.name());
-      if (column != null && known.getOrDefault(old.type(), old.type()) == column.type()) {
+      if (column != null
+          && known.getOrDefault(old.type(), old.type()) == column.type()
+          && Types.TEXT.collated(old.collation()).equatesLike(column.sqlType())) {
         columns.add(column.id());
       }
     }
     IndexDescriptor index =
         now.indexes().stream()
-            .filter(i -> i.alwaysUnique() && i.isPublic() && i.predicate() == null)
+            .filter(i ->
+                i.alwaysUnique()
+                    && i.isPublic()
+                    && i.predicate() == null
+                    && i.equatesLikeColumns(now))
             .filter(i -> columns.size() == key.referenced().size())
             .filter(i -> i.columns().size() == columns.size() && i.columns().containsAll(columns))
             .findFirst()

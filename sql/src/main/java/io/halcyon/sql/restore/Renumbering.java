@@ -1,6 +1,8 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -15,6 +17,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +59,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
               schema.name(),
               schema.comment(),
               schema.extensions());
+      case CollationDescriptor old ->
+          new CollationDescriptor(
+              id(old.id()), id(old.schema()), old.name(), old.definition(), old.comment());
       case EnumDescriptor listed -> enumOf(listed);
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);
@@ -68,6 +74,12 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
           DatabaseDescriptor _ ->
           object;
     };
+  }
+
+  private @Nullable Collation collation(@Nullable Collation old) {
+    return old == null || old.oid() < CatalogSnapshot.FIRST_USER_ID
+        ? old
+        : old.withOid(id(old.oid()));
   }
 
   private EnumDescriptor enumOf(EnumDescriptor listed) {
@@ -92,7 +104,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.notNull(),
         text(old.defaultText()),
         old.checks().stream().map(this::check).toList(),
-        old.comment());
+        old.comment(),
+        collation(old.collation()));
   }
 
   private SequenceDescriptor sequence(SequenceDescriptor old) {
@@ -151,7 +164,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.missing(),
         old.comment(),
         id(old.domain()),
-        null);
+        null,
+        collation(old.collation()));
   }
 
   private @Nullable String text(@Nullable String old) {
@@ -181,7 +195,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
                     part.nullsFirst(),
                     part.terms(),
                     part.exclusion(),
-                    part.vector()))
+                    part.vector(),
+                    collation(part.collation())))
             .toList(),
         old.include(),
         old.predicate(),

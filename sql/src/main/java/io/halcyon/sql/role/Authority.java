@@ -3,6 +3,7 @@ package io.halcyon.sql.role;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -288,6 +289,7 @@ public final class Authority {
       case DatabaseDescriptor database -> "database " + database.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
       case OwnType type -> "type " + type.name();
+      case CollationDescriptor collation -> "collation " + collation.name();
       case FunctionDescriptor function -> function.kind() + " " + function.name();
       case RoleDescriptor other -> "role " + other.name();
     };

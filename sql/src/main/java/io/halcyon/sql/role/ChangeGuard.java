@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Difference;
@@ -127,6 +128,7 @@ public final class ChangeGuard {
     return switch (object) {
       case Relation relation -> relation.schema();
       case OwnType type -> type.schema();
+      case CollationDescriptor collation -> collation.schema();
       case FunctionDescriptor function -> function.schema();
       default -> 0;
     };

@@ -18,6 +18,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,21 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
   @Override
   public @Nullable Policies policies(RelationDescriptor table, long view) {
     return guard.policies(table, view, reader);
+  }
+
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    return names.collation(name);
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return names.collationName(oid);
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    return names.defaultCollation();
   }
 
   @Override

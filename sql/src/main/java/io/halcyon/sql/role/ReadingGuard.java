@@ -26,6 +26,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -384,6 +385,21 @@ public final class ReadingGuard implements Catalog {
     if (change.reads()) {
       require(Privilege.SELECT, table);
     }
+  }
+
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    return catalog.collation(name);
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return catalog.collationName(oid);
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    return catalog.defaultCollation();
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE TYPE … AS (…)`, and `ALTER TYPE` of attributes.
 record CompositeMaker(Schema schema) {
@@ -34,7 +35,8 @@ record CompositeMaker(Schema schema) {
             id,
             place.id(),
             name.last(),
-            Lists.map(body.attributes(), each -> attribute(each.name(), each.type())),
+            Lists.map(
+                body.attributes(), each -> attribute(each.name(), each.type(), each.collation())),
             null));
     return "CREATE TYPE";
   }
@@ -52,10 +54,10 @@ record CompositeMaker(Schema schema) {
     for (AlterAction action : alter.actions()) {
       switch (action) {
         case AlterAction.AddAttribute(_, var added, _) ->
-            attributes.add(attribute(added.name(), added.type()));
+            attributes.add(attribute(added.name(), added.type(), added.collation()));
         case AlterAction.SetType set when set.collation() == null ->
             attributes.set(
-                place(attributes, set.column(), type), attribute(set.column(), set.type()));
+                place(attributes, set.column(), type), attribute(set.column(), set.type(), null));
         case AlterAction.DropColumn drop
             when !Lists.any(attributes, each -> each.name().equals(drop.name())) ->
             schema.skipIf(drop.ifExists(), missing(drop.name(), type));
@@ -81,8 +83,13 @@ record CompositeMaker(Schema schema) {
         "column \"%s\" of relation \"%s\" does not exist".formatted(name, type.name()));
   }
 
-  private Attribute attribute(String name, TypeName type) {
-    TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(type);
+  private Attribute attribute(String name, TypeName type, @Nullable QualifiedName collation) {
+    TypeBinder types = new TypeBinder(schema.view());
+    TypeBinder.Typed typed = types.bind(type);
+    if (!types.collated(typed.type(), collation).collatesLike(types.collated(typed.type(), null))) {
+      throw SqlError.unsupported("COLLATE on an attribute of a composite type", type.at())
+          .withHint("Use a domain that has the collation.");
+    }
     SqlType single = typed.type().isArray() ? Types.elementOf(typed.type()) : typed.type();
     if (RowTypes.relation(single.oid()) != 0) {
       throw SqlError.unsupported("the type of a table's rows in a composite type", type.at());

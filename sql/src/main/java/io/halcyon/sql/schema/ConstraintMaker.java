@@ -420,6 +420,15 @@ final class ConstraintMaker {
   }
 
   static SqlError incompatibleTypes(ColumnDescriptor column, ColumnDescriptor other, String name) {
+    if (column.sqlType().collatable()
+        && other.sqlType().collatable()
+        && !column.sqlType().equatesLike(other.sqlType())) {
+      return SqlError.unsupported(
+              "a foreign key between a nondeterministic collation and another one")
+          .withHint(
+              "Give columns \"%s\" and \"%s\" the same collation."
+                  .formatted(column.name(), other.name()));
+    }
     if (column.sqlType().category() == other.sqlType().category()) {
       return SqlError.unsupported(
           "a foreign key from a column of type %s to one of type %s"
@@ -467,7 +476,8 @@ final class ConstraintMaker {
               && index.isPublic()
               && index.predicate() == null
               && new HashSet<>(index.columns()).equals(new HashSet<>(columns))
-              && index.parts().size() == columns.size();
+              && index.parts().size() == columns.size()
+              && index.equatesLikeColumns(parent);
       if (fits && (found == null || found.deferrable())) {
         found = index;
       }

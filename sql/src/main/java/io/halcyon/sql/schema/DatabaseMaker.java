@@ -17,9 +17,11 @@ import io.halcyon.sql.role.Owners;
 import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.Sessions;
+import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /// The statements about databases (docs/adr/0071).
@@ -83,6 +85,16 @@ record DatabaseMaker(Schema schema) {
       given.add(first.id());
     }
     Owners.transfer(edit(), given, Owners.own(schema.snapshot(), schema.session(), set.owner()));
+    return "ALTER DATABASE";
+  }
+
+  String refreshCollation(ObjectRef object) {
+    DatabaseDescriptor database = owned(object);
+    Collation old = Objects.requireNonNullElse(database.collation(), Collation.DEFAULT);
+    new CollationMaker(schema).reportRefresh(old);
+    if (old.outdated()) {
+      edit().put(database.collated(old.refreshed()));
+    }
     return "ALTER DATABASE";
   }
 

@@ -1,8 +1,10 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -11,8 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The options of `CREATE DATABASE` and `ALTER DATABASE`. Texts are stored and compared in one way
-/// only, so most of them can but confirm that.
+/// The options of `CREATE DATABASE` and `ALTER DATABASE`.
 record DatabaseOptions(Schema schema, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
@@ -46,7 +47,14 @@ record DatabaseOptions(Schema schema, List<Option> options) {
         check(option);
       }
     }
-    return changed;
+    return isNew && hasCollations()
+        ? changed.collated(
+            CollationOptions.ofDatabase(Lists.filter(options, each -> !isDefault(each))))
+        : changed;
+  }
+
+  private boolean hasCollations() {
+    return schema.storage().level() >= CatalogLevel.COLLATIONS;
   }
 
   private void check(Option option) {
@@ -75,7 +83,7 @@ record DatabaseOptions(Schema schema, List<Option> options) {
           "locale_provider",
           "icu_locale",
           "collation_version" -> {
-        if (!value.matches("c|cutf8|posix|libc")) {
+        if (!hasCollations() && !value.matches("c|cutf8|posix|libc")) {
           schema.remark(
               "%s \"%s\" has no effect here: texts are ordered by code points, as with \"C\""
                   .formatted(option.name().toUpperCase(Locale.ROOT), text(option)));

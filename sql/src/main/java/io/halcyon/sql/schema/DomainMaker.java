@@ -8,7 +8,6 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bind.UserCalls;
@@ -79,7 +78,8 @@ final class DomainMaker {
             false,
             null,
             List.of(),
-            null);
+            null,
+            new StoredCollations(schema).declared(over.type(), create.constraints()).collation());
     Boolean nullable = null;
     for (Constraint constraint : create.constraints()) {
       switch (constraint.body()) {
@@ -96,7 +96,9 @@ final class DomainMaker {
           }
           made = withDefault(made, value);
         }
-        case Constraint.Collation(var collation) -> Collations.require(collation, constraint.at());
+        case Constraint.Collation _ -> {
+          // It is part of the type.
+        }
         default -> made = withCheck(made, constraint);
       }
     }

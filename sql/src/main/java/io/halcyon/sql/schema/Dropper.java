@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Dependents;
@@ -114,6 +115,11 @@ final class Dropper {
         objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
       if (schema.snapshot().find(object.id()) instanceof OwnType type) {
         new TypeEditor(schema).remove(type, cascade, at);
+      }
+    }
+    for (Descriptor object : objects) {
+      if (object instanceof CollationDescriptor collation) {
+        new CollationMaker(schema).remove(collation, cascade, at);
       }
     }
   }
@@ -407,6 +413,7 @@ final class Dropper {
               case Relation relation -> relation.described();
               case FunctionDescriptor function ->
                   "function " + schema.snapshot().routines().described(function);
+              case CollationDescriptor _ -> "collation " + object.name();
               default -> "type " + object.name();
             });
       }

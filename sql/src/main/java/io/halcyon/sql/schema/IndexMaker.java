@@ -19,6 +19,7 @@ import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.KeyTypes;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ final class IndexMaker {
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
-      parts.add(method.classed(part(element, table, expressions), element, table));
+      parts.add(method.classed(collatedPart(element, table, expressions), element, table));
       names.add(nameOf(element));
     }
     VectorIndexOptions.Method ofVectors = method.ofVectors();
@@ -172,8 +173,29 @@ final class IndexMaker {
     return index;
   }
 
+  private IndexDescriptor.Part collatedPart(
+      IndexElement element, TableDescriptor table, RowExpressions expressions) {
+    IndexDescriptor.Part part = part(element, table, expressions);
+    SqlType type = expressions.bind(element.collated()).type();
+    String operators = element.operatorClass() == null ? "" : element.operatorClass().last();
+    if (operators.endsWith("_pattern_ops") && type.hasLinguisticOrder()) {
+      if (type.isNondeterministic()) {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "nondeterministic collations are not supported for operator class \"%s\""
+                .formatted(operators));
+      }
+      type = type.collated(Collation.C.withExplicit(true));
+    }
+    return new StoredCollations(schema).ofPart(part, type, table);
+  }
+
   private IndexDescriptor.Part part(
       IndexElement element, TableDescriptor table, RowExpressions expressions) {
+    Expression key =
+        element.expression() instanceof Expression.Collate collate
+            ? collate.operand()
+            : element.expression();
     boolean descending = element.direction() == SortItem.Direction.DESC;
     boolean nullsFirst =
         switch (element.nulls()) {
@@ -181,8 +203,7 @@ final class IndexMaker {
           case LAST -> false;
           case DEFAULT -> descending;
         };
-    if (element.expression() instanceof Expression.ColumnRef reference
-        && reference.parts().size() == 1) {
+    if (key instanceof Expression.ColumnRef reference && reference.parts().size() == 1) {
       ColumnDescriptor column = table.column(reference.parts().getFirst());
       if (column == null) {
         throw new SqlError(
@@ -192,8 +213,8 @@ final class IndexMaker {
       }
       return new IndexDescriptor.Part(column.id(), null, 0, descending, nullsFirst);
     }
-    BoundExpression bound = expressions.bind(element.expression());
-    String text = kept(element.expression(), bound, "expression", element.at());
+    BoundExpression bound = expressions.bind(key);
+    String text = kept(key, bound, "expression", element.at());
     return new IndexDescriptor.Part(0, text, bound.type().oid(), descending, nullsFirst);
   }
 

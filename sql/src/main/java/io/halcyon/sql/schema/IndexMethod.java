@@ -6,7 +6,6 @@ import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -58,7 +57,8 @@ enum IndexMethod {
                 || !create.elements().stream()
                     .allMatch(each ->
                         isOfTrigrams(each)
-                            || typeOf(each, create, schema).equals(Types.TSVECTOR))) {
+                            || Set.of(Types.TSVECTOR, Types.HSTORE)
+                                .contains(typeOf(each, create, schema)))) {
               throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
                   .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
             }
@@ -123,16 +123,14 @@ enum IndexMethod {
   IndexDescriptor.Part classed(
       IndexDescriptor.Part part, IndexElement element, TableDescriptor table) {
     SqlType type = part.typeIn(table);
-    if (element.collation() != null) {
-      Collations.require(element.collation(), type, element.collation().at());
-    }
+    refuseIf(type.isNondeterministic(), "nondeterministic collations");
     // The length of signatures is about pages, too.
     if (Lists.any(element.classOptions(), option -> !option.name().equals("siglen"))) {
       throw SqlError.unsupported("an option of an operator class", element.at());
     }
     String name = element.operatorClass() == null ? null : element.operatorClass().last();
     if (this == BTREE) {
-      // All that order do so by code points here.
+
       if (name != null && (!name.endsWith("_ops") || name.endsWith("_trgm_ops"))) {
         throw noClass(name);
       }

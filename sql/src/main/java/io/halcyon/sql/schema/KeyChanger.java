@@ -156,7 +156,8 @@ final class KeyChanger {
       return name + " is a partial index";
     }
     for (int i = 0; i < index.parts().size(); i++) {
-      if (index.parts().get(i).order() != KeyOrder.ASC_NULLS_LAST) {
+      if (index.parts().get(i).order() != KeyOrder.ASC_NULLS_LAST
+          || index.parts().get(i).collation() != null) {
         return "index %s column number %d does not have default sorting behavior"
             .formatted(name, i + 1);
       }

@@ -118,7 +118,7 @@ public final class Materializer {
         create.withData());
   }
 
-  private static List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {
+  private List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {
     List<String> names = Schema.names(columns, given);
     List<ColumnDescriptor> stored = new ArrayList<>();
     for (OutputColumn column : columns) {
@@ -130,7 +130,10 @@ public final class Materializer {
           new ColumnDescriptor(
               stored.size() + 1,
               names.get(stored.size()),
-              column.type().equals(Types.UNKNOWN) ? Types.TEXT : column.type(),
+              new StoredCollations(schema)
+                  .derived(
+                      column.type().equals(Types.UNKNOWN) ? Types.TEXT : column.type(),
+                      names.get(stored.size())),
               column.modifier(),
               false,
               null,

@@ -42,6 +42,8 @@ final class OwnerChanger {
           give(name, set.owner());
       case ObjectRef of when FunctionEditor.edits(kind) ->
           give(new FunctionEditor(schema).find(of), set.owner());
+      case ObjectRef of when kind == ObjectKind.COLLATION ->
+          give(new CollationMaker(schema).find(of), set.owner());
       case ObjectRef of when TypeEditor.edits(kind) ->
           give(new TypeEditor(schema).find(of), set.owner());
       default ->

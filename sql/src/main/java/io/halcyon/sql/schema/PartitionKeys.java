@@ -15,9 +15,11 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.KeyTypes;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Binds `PARTITION BY`.
 record PartitionKeys(Schema schema, TableDescriptor table) {
@@ -43,6 +45,10 @@ record PartitionKeys(Schema schema, TableDescriptor table) {
     PartitionKey key = new PartitionKey(strategy, Lists.map(written.keys(), this::part));
     for (SqlType type : key.typesIn(table)) {
       KeyTypes.require(type);
+      if (strategy == PartitionKey.Strategy.HASH && type.isNondeterministic()) {
+        throw SqlError.unsupported(
+            "hash partitioning by a nondeterministic collation", written.at());
+      }
       if (strategy == PartitionKey.Strategy.HASH && !PartitionHash.supports(type)) {
         throw SqlError.unsupported("hash partitioning by a value of type " + type, written.at());
       }
@@ -67,7 +73,8 @@ record PartitionKeys(Schema schema, TableDescriptor table) {
     }
     if (bound instanceof BoundExpression.Column column) {
       return new IndexDescriptor.Part(
-          table.columns().get(column.index()).id(), null, 0, false, false);
+              table.columns().get(column.index()).id(), null, 0, false, false)
+          .collated(pinned(bound.type()));
     }
     if (!Immutable.is(bound)) {
       throw invalid("functions in partition key expression must be marked IMMUTABLE");
@@ -76,7 +83,13 @@ record PartitionKeys(Schema schema, TableDescriptor table) {
       throw invalid("cannot use constant expression as partition key");
     }
     return new IndexDescriptor.Part(
-        0, Texts.of(written, bound, schema.view()), bound.type().oid(), false, false);
+            0, Texts.of(written, bound, schema.view()), bound.type().oid(), false, false)
+        .collated(pinned(bound.type()));
+  }
+
+  /// The key keeps the version that has placed the rows, even when its columns are reindexed.
+  private @Nullable Collation pinned(SqlType type) {
+    return new StoredCollations(schema).derived(type, "partition key").collation();
   }
 
   private static SqlError invalid(String message) {

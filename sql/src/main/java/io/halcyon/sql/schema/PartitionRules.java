@@ -61,7 +61,13 @@ final class PartitionRules {
           && (!index.primary() || table.hasPrimaryKey())
           && Lists.any(
               key.parts(),
-              part -> part.column() == 0 || !index.columns().contains(part.column()))) {
+              part ->
+                  part.column() == 0
+                      || !Lists.any(
+                          index.parts(),
+                          each ->
+                              each.column() == part.column()
+                                  && each.typeIn(table).equatesLike(part.typeIn(table))))) {
         throw new SqlError(
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "unique constraint on partitioned table must include all partitioning columns")
@@ -100,6 +106,9 @@ final class PartitionRules {
     }
     if (own.declaredType() != column.declaredType() || own.modifier() != column.modifier()) {
       return "have the same type";
+    }
+    if (!own.sqlType().collatesLike(column.sqlType())) {
+      return "have the same collation";
     }
     if ((own.generated() == ColumnDescriptor.Generated.STORED)
         != (column.generated() == ColumnDescriptor.Generated.STORED)) {

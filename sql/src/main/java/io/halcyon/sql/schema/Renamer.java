@@ -246,6 +246,9 @@ final class Renamer {
     if (FunctionEditor.edits(move.object().kind())) {
       return new FunctionEditor(schema).move(move.object(), place, null);
     }
+    if (move.object().kind() == ObjectKind.COLLATION) {
+      return new CollationMaker(schema).move(move.object(), place, null);
+    }
     if (TypeEditor.edits(move.object().kind())) {
       return new TypeEditor(schema).move(move, place);
     }

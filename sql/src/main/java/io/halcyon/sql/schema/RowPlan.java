@@ -49,7 +49,7 @@ final class RowPlan {
   void settle(Schema schema) {
     if (rewrites) {
       TableDescriptor table = schema.snapshot().table(before().id());
-      schema.put(table.stored(schema.newNumber(table)));
+      schema.put(StoredCollations.refreshed(table).stored(schema.newNumber(table)));
     }
   }
 

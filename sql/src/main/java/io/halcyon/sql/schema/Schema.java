@@ -204,6 +204,9 @@ public final class Schema {
           case ObjectStatement.AddEnumValue add -> new EnumMaker(this).add(add);
           case ObjectStatement.RenameEnumValue rename -> new EnumMaker(this).rename(rename);
           case ObjectStatement.CreateExtension create -> new Extensions(this).create(create);
+          case ObjectStatement.CreateCollation create -> new CollationMaker(this).create(create);
+          case ObjectStatement.RefreshCollation refresh ->
+              new CollationMaker(this).refresh(refresh.object());
           case ObjectStatement.Drop drop -> drop(drop);
           case ObjectStatement.Rename rename -> rename(rename);
           case ObjectStatement.SetSchema move -> new Renamer(this).move(move);
@@ -264,6 +267,7 @@ public final class Schema {
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).drop(drop);
       case TRIGGER -> new TriggerMaker(this).drop(drop);
       case POLICY -> new PolicyMaker(this).drop(drop);
+      case COLLATION -> new CollationMaker(this).drop(drop);
       default -> new Dropper(this).drop(drop);
     };
   }
@@ -275,6 +279,7 @@ public final class Schema {
           new FunctionEditor(this).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerMaker(this).rename(rename);
       case POLICY -> new PolicyMaker(this).rename(rename);
+      case COLLATION -> new CollationMaker(this).move(rename.object(), null, rename.newName());
       default -> new Renamer(this).rename(rename);
     };
   }
@@ -286,6 +291,7 @@ public final class Schema {
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).comment(comment);
       case TRIGGER -> new TriggerMaker(this).comment(comment);
       case POLICY -> new PolicyMaker(this).comment(comment);
+      case COLLATION -> new CollationMaker(this).comment(comment);
       default -> new Renamer(this).comment(comment);
     };
   }

@@ -224,6 +224,11 @@ record Soundness(Schema schema) {
                     TypeNames.display(type, modifier),
                     TypeNames.display(now.type(), now.modifier())));
       }
+      if (!view.typeOf(i, schema.snapshot()).collatesLike(now.type())) {
+        throw new SqlError(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "cannot change collation of view column \"%s\"".formatted(name));
+      }
     }
     if (leadTo(uses, view.id())) {
       throw new SqlError(

@@ -8,7 +8,6 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
@@ -257,14 +256,16 @@ final class TableMaker {
                         key.onUpdate(),
                         key.onDelete())));
         case Constraint.Check _, Constraint.Exclusion _ -> ofTable.add(constraint);
-        case Constraint.Collation(var name) -> Collations.require(name, constraint.at());
+        case Constraint.Collation _ -> {
+          // It is part of the type.
+        }
       }
     }
     return new Made(
         new ColumnDescriptor(
             id,
             column.name(),
-            typed.type(),
+            new StoredCollations(schema).declared(typed.type(), column.constraints()),
             typed.modifier(),
             notNull,
             defaultText,

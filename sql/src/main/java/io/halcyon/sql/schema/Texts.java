@@ -129,6 +129,11 @@ final class Texts {
               }
 
               @Override
+              public QualifiedName collation(QualifiedName name) {
+                return StoredCollations.withSchema(name, view);
+              }
+
+              @Override
               public QualifiedName type(QualifiedName name) {
                 QualifiedName whole = withSchema(name, view);
                 // Layouts are made along a path of just that.

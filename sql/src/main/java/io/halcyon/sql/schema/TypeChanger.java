@@ -5,11 +5,11 @@ import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
-import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -24,11 +24,13 @@ import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.ReferringTypes;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -60,15 +62,15 @@ final class TypeChanger {
     this.table = table;
     this.column = found;
     this.set = set;
-    this.type = typed.type();
+    this.type =
+        new StoredCollations(schema)
+            .stored(new TypeBinder(schema.view()).collated(typed.type(), set.collation()));
     this.modifier = typed.modifier();
   }
 
   /// Changes the type.
   void change() {
-    if (set.collation() != null) {
-      Collations.require(set.collation(), type, set.collation().at());
-    }
+
     if (column.generated() == ColumnDescriptor.Generated.STORED && set.using() != null) {
       throw new SqlError(
               SqlState.INVALID_COLUMN_DEFINITION,
@@ -82,7 +84,12 @@ final class TypeChanger {
     BoundExpression value = value();
     requireUnused();
     boolean checked = type.domain() != null && type.declaredOid() != column.sqlType().declaredOid();
-    boolean same = !checked && (sameValues() || isUnchanged(value));
+    boolean same =
+        !checked
+            && type.collatesLike(column.sqlType())
+            && !column.sqlType().hasOutdatedKeys()
+            && !changesDerivation()
+            && (sameValues() || isUnchanged(value));
     TableDescriptor changed = typed(table, same ? column.missing() : null);
     requireForeignKeys(changed);
     if (column.identity()) {
@@ -122,6 +129,8 @@ final class TypeChanger {
       IndexDescriptor typed =
           index.withPartTypes(
               text -> immutable(expressions.bind(Texts.parse(text)), "expression").type().oid());
+      typed =
+          typed.withParts(Lists.map(typed.parts(), part -> collated(part, changed, expressions)));
       String predicate = index.predicate();
       if (predicate != null) {
         var _ = immutable(expressions.condition(Texts.parse(predicate)), "predicate");
@@ -213,6 +222,31 @@ final class TypeChanger {
   private boolean uses(BoundExpression expression) {
     return (expression instanceof BoundExpression.Column of && of.name().equals(column.name()))
         || BoundTrees.anyChild(expression, this::uses);
+  }
+
+  /// `COLLATE "C"` orders as no collation does, but prevails over or conflicts with others in
+  /// expressions.
+  private boolean changesDerivation() {
+    return !Objects.equals(type.collation(), column.collation())
+        && Lists.any(CollationDescriptor.in(table), Collation::linguistic);
+  }
+
+  /// Derives the collation of an expression again, unless the index names one.
+  private IndexDescriptor.Part collated(
+      IndexDescriptor.Part part, TableDescriptor changed, RowExpressions expressions) {
+    SqlType stored = part.typeIn(changed);
+    String text = part.expression();
+    if (!stored.collatable()) {
+      return part.collated(null);
+    }
+    if (text == null || (part.collation() != null && part.collation().explicit())) {
+      return part;
+    }
+    SqlType derived = expressions.bind(Texts.parse(text)).type();
+    // Keys that stay must keep their version.
+    return stored.hasOutdatedKeys() && derived.collatesLike(stored)
+        ? part
+        : new StoredCollations(schema).ofPart(part, derived, changed);
   }
 
   private boolean isUnchanged(BoundExpression value) {
@@ -383,6 +417,12 @@ final class TypeChanger {
 
   private static void requireCompatible(
       TableDescriptor child, TableDescriptor parent, ForeignKeyDescriptor key) {
+    IndexDescriptor index = parent.indexNumbered(key.index());
+    if (index != null && !index.equatesLikeColumns(parent)) {
+      throw SqlError.unsupported(
+          "a collation that disagrees with index \"%s\", which a foreign key uses,"
+              .formatted(index.name()));
+    }
     for (int i = 0; i < key.columns().size(); i++) {
       ColumnDescriptor own = child.columnById(key.columns().get(i));
       ColumnDescriptor other = parent.columnById(key.referenced().get(i));

@@ -185,7 +185,7 @@ final class TypeEditor {
         .anyMatch(meant -> meant != null && meant.id() == type.id());
   }
 
-  private void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {
+  void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {
     QualifiedName name =
         new QualifiedName(at, List.of(schema.snapshot().schemaName(table.schema()), table.name()));
     AlterAction drop = new AlterAction.DropColumn(at, false, column.name(), true);

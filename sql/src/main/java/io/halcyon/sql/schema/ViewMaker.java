@@ -68,7 +68,8 @@ record ViewMaker(Schema schema) {
             Map.of(),
             checks ? create.checkOption() : null,
             replaced == null ? null : replaced.comment(),
-            replaced == null ? List.of() : replaced.triggers());
+            replaced == null ? List.of() : replaced.triggers(),
+            new StoredCollations(schema).ofView(names, columns));
     if (replaced != null) {
       new Soundness(schema).requireReplaceable(replaced, names, columns, made.uses());
     }

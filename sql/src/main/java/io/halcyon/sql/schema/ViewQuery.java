@@ -80,6 +80,11 @@ record ViewQuery(Literals literals, Map<Integer, Integer> calls, CatalogView vie
   }
 
   @Override
+  public QualifiedName collation(QualifiedName name) {
+    return StoredCollations.withSchema(name, view);
+  }
+
+  @Override
   public QualifiedName type(QualifiedName name) {
     return Texts.withSchema(name, view);
   }

@@ -90,7 +90,8 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     OutputColumn column = columns.getFirst();
     Variables.Single single =
         new Variables.Single(
-            new OutputColumn(declaration.name(), column.type(), column.modifier()));
+            new OutputColumn(
+                declaration.name(), variables.local(column.type()), column.modifier()));
     variables.declare(declaration.name(), single);
     single.notNull = declaration.notNull();
     queries.assign(single, value);

@@ -57,6 +57,7 @@ final class FunctionRunner {
             routine.descriptor(),
             function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
     this.variables = new Variables(memory, body.block() == null);
+    variables.collateLike(routine.parameters());
     this.queries = new BlockQueries(host, variables, body.statements());
   }
 

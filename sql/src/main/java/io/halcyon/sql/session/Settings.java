@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.SetRole;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.text.Encoding;
+import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,6 +85,17 @@ public final class Settings {
   public void connectionsMax(int count) {
     initial.put(MAX_CONNECTIONS, Integer.toString(count));
     values.put(MAX_CONNECTIONS, Integer.toString(count));
+  }
+
+  /// Shows the locale of the session's database, if it is one of the C library. Called before the
+  /// first statement.
+  public void locale(@Nullable Collation collation) {
+    if (collation != null && collation.provider() == Collation.Provider.LIBC) {
+      for (String name : List.of("lc_collate", "lc_ctype")) {
+        initial.put(name, collation.locale());
+        values.put(name, collation.locale());
+      }
+    }
   }
 
   /// Returns the value in a map, or else the default, which is empty for a custom setting.

@@ -10,6 +10,7 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -38,6 +39,7 @@ final class Variables {
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
   private long boundBytes;
+  private @Nullable Collation ofCall;
 
   /// Those of one block or loop.
   private record Level(
@@ -132,6 +134,23 @@ final class Variables {
   Variables(MemoryBudget memory, boolean yieldToColumns) {
     this.yieldToColumns = yieldToColumns;
     this.memory = memory;
+  }
+
+  /// Makes the collation of a function's parameters the default of its local variables.
+  void collateLike(List<OutputColumn> parameters) {
+    for (OutputColumn parameter : parameters) {
+      if (parameter.type().collation() != null) {
+        ofCall = parameter.type().collation();
+      }
+    }
+  }
+
+  /// Returns the type of a local variable that is declared as one.
+  SqlType local(SqlType declared) {
+    Collation own = declared.collation();
+    return ofCall != null && (own == null || own.oid() == Collation.DEFAULT_OID)
+        ? declared.collated(ofCall)
+        : declared;
   }
 
   /// Lets a name that is a column's mean that from now on.

@@ -39,7 +39,7 @@ public record ColumnStatistics(
 
   /// Returns the share of rows that equal a value.
   public double equalTo(Object value) {
-    Comparator<Object> order = Order.of(type);
+    Comparator<Object> order = Order.of(type.collated(null));
     for (int i = 0; i < mostCommon.size(); i++) {
       if (order.compare(mostCommon.get(i), value) == 0) {
         return frequencies.get(i);
@@ -50,7 +50,7 @@ public record ColumnStatistics(
 
   /// Returns the share of rows that are less than a value.
   public double lessThan(Object value) {
-    Comparator<Object> order = Order.of(type);
+    Comparator<Object> order = Order.of(type.collated(null));
     double share = 0;
     for (int i = 0; i < mostCommon.size(); i++) {
       if (order.compare(mostCommon.get(i), value) < 0) {

@@ -104,8 +104,10 @@ public final class Sample {
     }
     int present = values.size();
     values.removeIf(WIDE::equals);
-    values.sort(Order.of(type));
-    List<Run> runs = runs(values, Order.of(type));
+    // Statistics are stored without a collation, so that they outlive its version.
+    Comparator<Object> order = Order.of(type.collated(null));
+    values.sort(order);
+    List<Run> runs = runs(values, order);
     double distinct = distinct(runs, present - values.size(), present, seen * (1 - nullFraction));
     List<Run> common =
         common(runs, values.size(), distinct).stream()

@@ -32,6 +32,7 @@ final class DatabaseRows {
               .set("datcollate", "C")
               .set("datctype", "C.UTF-8")
               .set("datacl", Rights.granted(database, catalog, session));
+      PgCollations.ofDatabase(rows, database.collation());
     }
   }
 

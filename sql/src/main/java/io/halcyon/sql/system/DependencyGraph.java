@@ -15,6 +15,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -29,6 +30,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Collections;
@@ -93,6 +95,12 @@ final class DependencyGraph {
     add(dependent, referenced, NORMAL);
   }
 
+  void collatedBy(ObjectAddress dependent, @Nullable Collation collation) {
+    if (collation != null) {
+      needs(dependent, ObjectClass.COLLATION.at(collation.oid()));
+    }
+  }
+
   private void object(Descriptor object) {
     if (object instanceof Relation relation) {
       relation(relation);
@@ -105,7 +113,13 @@ final class DependencyGraph {
     }
     switch (object) {
       case TableDescriptor table -> new TableDependencies(this, table, catalog).add();
-      case ViewDescriptor view -> columnTypes(view.id(), view.types());
+      case ViewDescriptor view -> {
+        columnTypes(view.id(), view.types());
+        view.collations()
+            .forEach((i, each) -> collatedBy(ObjectAddress.ofColumn(view.id(), i + 1), each));
+      }
+      case CollationDescriptor own ->
+          needs(ObjectClass.COLLATION.at(own.id()), SCHEMA.at(own.schema()));
       case SequenceDescriptor sequence ->
           add(
               RELATION.at(sequence.id()),
@@ -184,6 +198,7 @@ final class DependencyGraph {
   private void domain(DomainDescriptor domain) {
     ObjectAddress own = TYPE.at(domain.id());
     needs(own, TYPE.at(domain.type()));
+    collatedBy(own, domain.collation());
     defaultValue(own, domain.defaultText());
     for (CheckDescriptor check : domain.checks()) {
       ObjectAddress constraint = CONSTRAINT.at(check.id());

@@ -72,7 +72,7 @@ final class InformationColumns {
           if (!Shown.isColumnFor(user, view.id(), i + 1)) {
             continue;
           }
-          SqlType type = catalog.type(view.types().get(i));
+          SqlType type = view.typeOf(i, catalog);
           column(schema, view.name(), view.columns().get(i), i + 1, type, view.modifiers().get(i));
           var _ = rows.set("is_updatable", updatable.takes(i) ? "YES" : "NO");
         }
@@ -121,7 +121,7 @@ final class InformationColumns {
   private void domains() {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof DomainDescriptor domain) {
-        SqlType type = catalog.type(domain.type());
+        SqlType type = catalog.type(domain.type()).collated(domain.collation());
         String text = DefaultTexts.of(domain.defaultText(), type, session.searchPath(), catalog);
         var _ =
             rows.next()
@@ -166,6 +166,7 @@ final class InformationColumns {
   }
 
   private void type(SqlType type) {
+    PgCollations.describe(rows, type, catalog, session);
     boolean own = type.oid() >= CatalogSnapshot.FIRST_USER_ID || Extension.has(type);
     Domain arrayOfDomain = DomainDescriptor.isArray(type.declaredOid()) ? type.domain() : null;
     String data = type.isArray() ? "ARRAY" : own ? "USER-DEFINED" : type.displayName();

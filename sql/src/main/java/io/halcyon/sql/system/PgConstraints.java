@@ -89,11 +89,7 @@ final class PgConstraints {
   }
 
   static long collation(TableDescriptor table, IndexDescriptor.Part part) {
-    boolean text =
-        part.column() == 0
-            ? part.type() == Types.TEXT.oid()
-            : table.columnById(part.column()).sqlType().collatable();
-    return text ? PgServer.DEFAULT_COLLATION : 0;
+    return part.typeIn(table).collationOid();
   }
 
   /// Returns an `int2vector` or `oidvector`, whose first element has the number 0.

@@ -80,6 +80,8 @@ final class PgOperatorClasses {
             method.isDefault(each));
       }
     }
+    addOfExtension(all, BTREE, "btree_hstore_ops", Types.HSTORE.oid(), true);
+    addOfExtension(all, GIN, "gin_hstore_ops", Types.HSTORE.oid(), true);
     return List.copyOf(all);
   }
 
@@ -97,7 +99,7 @@ final class PgOperatorClasses {
     return Known.ALL.stream()
         .filter(each -> each.method() == method)
         .filter(each ->
-            (named == null || named == OperatorClass.SCALAR)
+            (named == null || named == OperatorClass.SCALAR || type == Types.HSTORE.oid())
                 ? each.isDefault() && each.type() == type
                 : each.name().equals(named.sqlName()))
         .mapToLong(Entry::oid)

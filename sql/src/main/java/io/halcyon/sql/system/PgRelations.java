@@ -174,7 +174,7 @@ final class PgRelations {
         }
         case ViewDescriptor view -> {
           for (int i = 0; i < view.columns().size(); i++) {
-            SqlType type = catalog.type(view.types().get(i));
+            SqlType type = view.typeOf(i, catalog);
             String name = view.columns().get(i);
             attribute(rows, view.id(), name, type, i + 1, view.modifiers().get(i));
             var _ = rows.set("attacl", Rights.grantedOnColumn(view.id(), i + 1, catalog, session));
@@ -294,7 +294,7 @@ final class PgRelations {
             .set("attndims", type.isArray() ? 1 : 0)
             .set("attcacheoff", -1)
             .set("atttypmod", type.domain() == null ? modifier : -1)
-            .set("attcollation", type.collatable() ? PgServer.DEFAULT_COLLATION : 0)
+            .set("attcollation", type.collationOid())
             .set("attislocal", true)
             .set("attinhcount", 0)
             .all("", "attcompression", "attidentity", "attgenerated")

@@ -1,6 +1,7 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PgServer {
   static final long OWNER = 10;
   static final long PG_CATALOG = 11;
-  static final long DEFAULT_COLLATION = 100;
+
   static final long INFORMATION_SCHEMA = 13_000;
   private static final long TRIGGERS = 2620;
   static final long TABLESPACE = 1663;
@@ -52,7 +53,7 @@ final class PgServer {
             "halcyon_key_privileges",
             "grantee name,prefix text,privilege_type text",
             RoleRows::keys),
-        SystemTable.of("pg_catalog.pg_collation", PgServer::collations),
+        SystemTable.of("pg_catalog.pg_collation", PgCollations::rows),
         SystemTable.of("pg_catalog.pg_description", PgServer::descriptions));
   }
 
@@ -95,25 +96,6 @@ final class PgServer {
     var _ = rows.next().set("oid", id).set("nspname", name).set("nspowner", OWNER);
   }
 
-  private static void collations(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    collation(rows, DEFAULT_COLLATION, "default", null);
-    collation(rows, 950, "C", "C");
-    collation(rows, 951, "POSIX", "POSIX");
-  }
-
-  private static void collation(SystemRows rows, long id, String name, @Nullable String locale) {
-    var _ =
-        rows.next()
-            .set("oid", id)
-            .set("collname", name)
-            .set("collnamespace", PG_CATALOG)
-            .set("collowner", OWNER)
-            .set("collprovider", locale == null ? "d" : "c")
-            .set("collisdeterministic", true)
-            .set("collencoding", -1)
-            .all(locale, "collcollate", "collctype");
-  }
-
   private static void descriptions(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Extension extension : InstalledExtensions.of(catalog).all().keySet()) {
@@ -151,6 +133,7 @@ final class PgServer {
       case DatabaseDescriptor _ -> 1262;
       case FunctionDescriptor _ -> 1255;
       case OwnType _ -> 1247;
+      case CollationDescriptor _ -> PgCollations.CATALOG;
       case RoleDescriptor _ -> 1260;
       case Relation _ -> 1259;
     };

@@ -86,7 +86,7 @@ final class PgTypes {
 
   private static void domain(
       SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog, SessionContext session) {
-    SqlType type = catalog.type(domain.type());
+    SqlType type = catalog.type(domain.type()).collated(domain.collation());
     String text = DefaultTexts.of(domain.defaultText(), type, session.searchPath(), catalog);
     type(rows, type, domain.schema(), catalog.owner(domain.id()).id());
     TypeStorage.ofDomain(rows);
@@ -141,7 +141,7 @@ final class PgTypes {
             .set("typarray", type.arrayOid())
             .set("typnotnull", false)
             .set("typtypmod", -1)
-            .set("typcollation", type.collatable() ? PgServer.DEFAULT_COLLATION : 0)
+            .set("typcollation", type.collationOid())
             .all(0, "typrelid", "typbasetype", "typndims");
     TypeStorage.ofType(rows, type);
   }

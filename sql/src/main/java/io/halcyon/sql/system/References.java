@@ -24,6 +24,7 @@ import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,6 +141,20 @@ final class References implements Catalog {
       found.add(ObjectClass.TYPE.at(type.declaredOid()));
     }
     return type;
+  }
+
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    Collation collation = names.collation(name);
+    if (collation != null) {
+      found.add(ObjectClass.COLLATION.at(collation.oid()));
+    }
+    return collation;
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    return names.defaultCollation();
   }
 
   @Override

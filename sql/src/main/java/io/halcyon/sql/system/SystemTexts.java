@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -241,6 +242,7 @@ public final class SystemTexts {
           case "pg_class" -> found == null || found instanceof Relation;
           case "pg_database" -> found instanceof DatabaseDescriptor;
           case "pg_proc" -> found instanceof FunctionDescriptor;
+          case "pg_collation" -> found instanceof CollationDescriptor;
           case "pg_type" -> found instanceof OwnType;
           case "pg_namespace" -> found instanceof SchemaDescriptor;
           default -> false;
@@ -405,6 +407,9 @@ public final class SystemTexts {
       boolean usual = one.nullsFirst() == one.descending();
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
       String text = part(table, one, path, catalog);
+      if (one.collation() != null && one.collation().explicit()) {
+        text += PgCollations.clause(one.collation(), path, catalog);
+      }
       parts.add(
           asConstraint
               ? excluding(text, one, one.typeIn(table), method(index), path, catalog)

@@ -66,6 +66,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
   private void column(ColumnDescriptor column) {
     ObjectAddress own = ObjectAddress.ofColumn(table.id(), column.id());
     graph.needs(own, TYPE.at(column.declaredType()));
+    graph.collatedBy(own, column.collation());
     if (column.defaultText() != null && !column.identity()) {
       ObjectAddress value = DEFAULT_VALUE.at(PgRelations.defaultId(table, column));
       graph.add(
@@ -85,6 +86,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
     partOf(
         index.constraint() ? constraint : own,
         Stream.concat(index.columns().stream(), index.include().stream()).toList());
+    index.parts().forEach(part -> graph.collatedBy(own, part.typeIn(table).collation()));
     for (String text : index.texts()) {
       references(text)
           .forEach(each -> graph.add(own, each, each.column() == 0 ? NORMAL : AUTOMATIC));

@@ -98,6 +98,7 @@ public final class TableText {
     return QuotedName.of(column.name())
         + " "
         + typeName
+        + PgCollations.clause(column.collation(), List.of(), catalog)
         + (column.notNull() ? " NOT NULL" : "")
         + value(column);
   }

@@ -6,6 +6,7 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -46,7 +47,13 @@ final class EntryLayout {
   /// @param ordinal of the column; -1 for an expression
   /// @param expression its index among the index's expressions; -1 for a column
   record KeyPart(
-      int ordinal, int expression, SqlType type, KeyType keyType, KeyOrder order, boolean exact) {}
+      int ordinal, int expression, SqlType type, KeyType keyType, KeyOrder order, boolean exact) {
+
+    /// Returns whether it is the same column as another part, in the same collation.
+    boolean encodesLike(KeyPart other) {
+      return ordinal == other.ordinal && type.collatesLike(other.type);
+    }
+  }
 
   private final TableDescriptor table;
   private final IndexDescriptor index;
@@ -96,8 +103,7 @@ final class EntryLayout {
   private static List<KeyPart> suffix(TableDescriptor table, List<KeyPart> parts, int repeated) {
     List<KeyPart> suffix = new ArrayList<>();
     for (KeyPart primary : parts(table, table.primary())) {
-      if (suffix.size() < repeated
-          || parts.stream().noneMatch(part -> part.ordinal() == primary.ordinal())) {
+      if (suffix.size() < repeated || parts.stream().noneMatch(primary::encodesLike)) {
         suffix.add(primary);
       }
     }
@@ -120,6 +126,12 @@ final class EntryLayout {
     for (KeyPart part : suffix) {
       held[part.ordinal()] = true;
       stored[part.ordinal()] = index.unique() || !part.exact();
+    }
+    // A column may occur in several collations, of which only some are exact.
+    for (KeyPart part : keyParts) {
+      if (part.ordinal() >= 0 && !part.exact()) {
+        stored[part.ordinal()] = true;
+      }
     }
     VectorIndexOptions vector = index.vector();
     for (int column : vector == null ? index.include() : vector.columns()) {
@@ -152,6 +164,11 @@ final class EntryLayout {
   /// DisplacedEntries displaced}.
   List<KeyPart> order() {
     return index.deferrable() ? parts : order;
+  }
+
+  /// Returns whether another release of ICU has made its keys, so that they cannot be computed.
+  boolean hasOutdatedKeys() {
+    return Lists.any(parts, part -> part.type().hasOutdatedKeys());
   }
 
   /// Returns whether entries hold a column of the table, by ordinal.

@@ -55,7 +55,9 @@ record IndexMatch(
                   && column.levelsUp() == 0
                   && column.index() == part.ordinal()
               : comparison.subject().equals(expressions.get(part.expression()));
-      if (same && comparable(part.type(), comparison.valueType())) {
+      if (same
+          && comparable(part.type(), comparison.valueType())
+          && comparison.agreesWith(part.type())) {
         found.add(comparison);
       }
     }

@@ -9,6 +9,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.CollatedText;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
@@ -42,7 +43,7 @@ final class KeyColumns {
     if (type.kind() == SqlType.Kind.ENUM) {
       return Scalar.FLOAT8;
     }
-    if (type.isRanges()) {
+    if (type.isRanges() || type.hasLinguisticOrder()) {
       return Scalar.BYTEA;
     }
     return switch (type.name()) {
@@ -52,7 +53,7 @@ final class KeyColumns {
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
-      case "bytea", "inet", "cidr", "jsonb", "vector" -> Scalar.BYTEA;
+      case "bytea", "inet", "cidr", "jsonb", "hstore", "vector" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;
@@ -67,7 +68,9 @@ final class KeyColumns {
         && scalar(type).exact()
         && !type.isRanges()
         && !type.equals(Types.VECTOR)
+        && !type.hasLinguisticOrder()
         && !type.equals(Types.JSONB)
+        && !type.equals(Types.HSTORE)
         && !type.equals(Types.BPCHAR)
         && !type.equals(Types.CITEXT);
   }
@@ -94,10 +97,17 @@ final class KeyColumns {
       case Json json -> JsonKeys.of(json);
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);
+      case String text when type.hasLinguisticOrder() -> collatedKey(type, text);
       case String text when type.equals(Types.BPCHAR) -> text.stripTrailing();
       case String text when type.equals(Types.CITEXT) -> LetterCase.lower(text);
       default -> value;
     };
+  }
+
+  /// Keys of two releases of ICU must never meet in one index.
+  private static byte[] collatedKey(SqlType type, String text) {
+    type.requireCurrentKeys("Rebuild the table's indexes with REINDEX TABLE.");
+    return CollatedText.key(type, text);
   }
 
   private static NumericKey numericKey(Numeric numeric) {

@@ -51,6 +51,7 @@ record KeysetBound(List<KeyPart> parts, List<Comparison> fields, boolean whole) 
           || !(field.subject() instanceof BoundExpression.Column column
               && column.index() == part.ordinal())
           || !IndexMatch.comparable(part.type(), field.valueType())
+          || !field.agreesWith(part.type())
           // Unequal values of these types may share a key, and the next column would then decide.
           || part.type().isArray()
           || part.type().equals(Types.BPCHAR)) {

@@ -70,7 +70,9 @@ record PartitionPruner(
     SqlType type = scheme.types().get(part);
     return comparison.subject().equals(key.get(part))
         && comparison.kind() != Comparison.Kind.NOT_NULL
-        && IndexMatch.comparable(type, comparison.valueType());
+        && IndexMatch.comparable(type, comparison.valueType())
+        && comparison.agreesWith(type)
+        && !type.hasOutdatedKeys();
   }
 
   /// Equalities name prefixes of the key; inequalities then bound the next part.

@@ -119,6 +119,8 @@ final class PartitionedScan {
         || positions.cardinality() <= 1
         || (scheme.strategy() == PartitionKey.Strategy.RANGE
             && key.equals(List.of(Comparison.subject(order.getFirst().expression())))
+            && scheme.types().getFirst().collatesLike(order.getFirst().expression().type())
+            && !scheme.types().getFirst().hasOutdatedKeys()
             && !scheme.partition(positions.length() - 1).defaultPartition());
   }
 
@@ -210,6 +212,14 @@ final class PartitionedScan {
               paths,
               Comparator.comparingDouble(each -> atShards ? each.costInAnyOrder() : each.cost()))
           .inAnyOrder();
+    }
+    for (SortKey each : path.ordering()) {
+      mapping
+          .partition()
+          .columns()
+          .get(mapping.ordinal(RowOrder.column(each)))
+          .sqlType()
+          .requireCurrentKeys("Rebuild the partition's indexes with REINDEX TABLE.");
     }
     return new AccessPath(
         path.name(),

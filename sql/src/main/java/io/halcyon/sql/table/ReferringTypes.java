@@ -23,8 +23,10 @@ public final class ReferringTypes {
   private ReferringTypes() {}
 
   public static boolean compatible(SqlType one, SqlType other) {
-    return one.equals(other)
-        || FAMILIES.stream().anyMatch(family -> family.contains(one) && family.contains(other));
+    return one.equatesLike(other)
+        && (one.equals(other)
+            || FAMILIES.stream()
+                .anyMatch(family -> family.contains(one) && family.contains(other)));
   }
 
   /// Returns a value of one column as the other column's type has it; null if that has none such.

@@ -9,6 +9,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -17,6 +18,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Derives a row's key from its entry in a secondary index, at a shard, which has no catalog.
@@ -74,11 +76,11 @@ public final class RowKeyMapping {
     List<KeyPart> inKey = index.index().unique() ? index.parts() : index.keyParts();
     out.unsigned(inKey.size());
     inKey.forEach(part -> write(part, out));
-    List<Integer> ordinals = Lists.map(inKey, KeyPart::ordinal);
+
     out.unsigned(rows.parts().size());
     for (KeyPart part : rows.parts()) {
       write(part, out);
-      int position = ordinals.indexOf(part.ordinal());
+      int position = Lists.map(inKey, part::encodesLike).indexOf(true);
       out.signed(position >= 0 ? position : -rows.table().columns().get(part.ordinal()).id());
     }
     return out.toBytes();
@@ -89,15 +91,12 @@ public final class RowKeyMapping {
     SqlType type = part.type();
     SqlType element = type.isArray() ? Types.elementOf(type) : type;
     SqlType stored = element.kind() == SqlType.Kind.ENUM ? Types.FLOAT8 : element;
-    out.unsigned(type.isArray() ? stored.arrayOid() : stored.oid());
+    TypeCodec.write(type.isArray() ? Objects.requireNonNull(Types.arrayOf(stored)) : stored, out);
     out.unsigned(ORDERS.indexOf(part.order()));
   }
 
   private static Column column(ByteSource in) {
-    SqlType type = Types.find(below(Integer.MAX_VALUE, in));
-    if (type == null) {
-      throw malformed();
-    }
+    SqlType type = TypeCodec.read(in);
     return new Column(type, KeyColumns.keyType(type), ORDERS.get(below(ORDERS.size(), in)));
   }
 

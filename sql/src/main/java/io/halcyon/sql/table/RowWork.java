@@ -101,8 +101,10 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   }
 
   private boolean isConverted(int column) {
+    ColumnDescriptor old = old(column);
     return rewrite != null
         && (rewrite.converted().contains(column)
+            || (old != null && old.sqlType().hasOutdatedKeys())
             || after().columnById(column).generated() == ColumnDescriptor.Generated.STORED);
   }
 

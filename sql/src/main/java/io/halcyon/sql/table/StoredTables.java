@@ -151,7 +151,10 @@ public final class StoredTables implements Tables {
     List<AccessPath> paths = new ArrayList<>();
     for (IndexLayout index : layout.indexes()) {
       TermScan scan = TermScan.of(index, access.conditions());
-      if (scan != null && index.index().isPublic() && covers(index, access.conditions())) {
+      if (scan != null
+          && index.index().isPublic()
+          && !layout.rows().hasOutdatedKeys()
+          && covers(index, access.conditions())) {
         IndexMatch keys = match(layout.indexes().getFirst(), comparisons);
         double read = Math.max(1, entries(keys, selectivity) * TermScan.SHARE);
         matching = Math.min(matching, read);
@@ -159,7 +162,8 @@ public final class StoredTables implements Tables {
       }
     }
     for (IndexLayout index : layout.indexes()) {
-      if (index.index().inverted()
+      if ((layout.rows().hasOutdatedKeys() && !index.index().primary())
+          || index.index().inverted()
           || !(index.index().isPublic() || index.index().primary())
           || !covers(index, access.conditions())) {
         continue;
@@ -320,20 +324,22 @@ public final class StoredTables implements Tables {
       EntryLayout entries, RelationDescriptor relation, boolean reverse) {
     List<SortKey> ordering = new ArrayList<>();
     for (KeyPart part : entries.order()) {
-      if (part.ordinal() < 0) {
+      if (part.ordinal() < 0 || part.type().hasOutdatedKeys()) {
         break;
       }
       RelationDescriptor.Column column = relation.columns().get(part.ordinal());
       ordering.add(
           new SortKey(
-              new BoundExpression.Column(
-                  NOWHERE,
-                  column.type(),
-                  column.modifier(),
-                  0,
-                  part.ordinal(),
-                  relation.name(),
-                  column.name()),
+              BoundExpression.Relabel.collatingLike(
+                  part.type(),
+                  new BoundExpression.Column(
+                      NOWHERE,
+                      column.type(),
+                      column.modifier(),
+                      0,
+                      part.ordinal(),
+                      relation.name(),
+                      column.name())),
               part.order().descending() != reverse,
               (column.notNull() ? part.order().descending() : part.order().nullsFirst())
                   != reverse));

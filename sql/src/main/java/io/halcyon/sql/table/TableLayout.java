@@ -351,14 +351,27 @@ public final class TableLayout {
     IndexLayout layout = indexNumbered(index);
     Set<Object> parts = new HashSet<>();
     for (EntryLayout.KeyPart part : layout.entries().parts()) {
-      parts.add(
-          part.ordinal() < 0 ? named(layout.expressions().get(part.expression())) : part.ordinal());
+      Object name =
+          part.ordinal() < 0 ? named(layout.expressions().get(part.expression())) : part.ordinal();
+      if (Lists.any(
+          elements,
+          each ->
+              each.type().collation() != null
+                  && each.type().collation().explicit()
+                  && named(each).equals(name)
+                  && !each.type().collatesLike(part.type()))) {
+        return false;
+      }
+      parts.add(name);
     }
     return parts.equals(elements.stream().map(TableLayout::named).collect(Collectors.toSet()));
   }
 
   /// Returns a column's ordinal, or an expression as it is however it was written.
   private static Object named(BoundExpression element) {
+    if (element instanceof BoundExpression.Relabel relabel && relabel.changesCollation()) {
+      return named(relabel.operand());
+    }
     return element instanceof BoundExpression.Column column
         ? column.index()
         : Comparison.subject(element);

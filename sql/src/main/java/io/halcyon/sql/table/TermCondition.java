@@ -126,7 +126,10 @@ record TermCondition(
         BoundExpression ofRow,
         BoundExpression value,
         BoundExpression subject) {
-      return kind != null && Comparison.isFixed(value) && isSame(Comparison.subject(ofRow), subject)
+      return kind != null
+              && !value.type().isNondeterministic()
+              && Comparison.isFixed(value)
+              && isSame(Comparison.subject(ofRow), subject)
           ? new Asked(kind, value)
           : null;
     }

@@ -90,7 +90,7 @@ final class Terms {
   /// Adds one that is the same for all equal values.
   void addValue(int part, SqlType type, Object value) {
     HashStream64 hash = hash(part, VALUE);
-    Object key = value instanceof Numeric ? value : KeyColumns.toKey(type, value);
+    Object key = value instanceof Numeric ? value : KeyColumns.toKey(type.collated(null), value);
     // Keys cannot be as long as texts and numbers.
     add(
         (switch (key) {

@@ -79,6 +79,8 @@ public final class BinaryFormats {
           ByteBuffer.allocate(16).putLong(micros).putInt(days).putInt(months).array();
       case TimeWithZone(long micros, int zone) ->
           ByteBuffer.allocate(12).putLong(micros).putInt(zone).array();
+      case Json.Members pairs when type.equals(Types.HSTORE) ->
+          HstoreFormats.writeBinary(pairs, encoding);
       case Json json -> versioned(encoding.encode(JsonText.write(json)));
       case SqlArray array -> array(array, encoding);
       case Row row -> row(type, row, encoding);
@@ -259,6 +261,7 @@ public final class BinaryFormats {
       case "interval" -> BinaryTimes.interval(in);
       case "timetz" -> BinaryTimes.timeWithZone(in);
       case "bit", "varbit" -> readBits(in);
+      case "hstore" -> HstoreFormats.readBinary(in, encoding);
       case "jsonb" -> JsonText.read(readVersioned(in, encoding));
       case "jsonpath" -> JsonPath.parse(readVersioned(in, encoding));
       default -> throw SqlError.unsupported("type " + type + " in binary format");

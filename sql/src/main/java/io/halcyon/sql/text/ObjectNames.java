@@ -46,6 +46,9 @@ final class ObjectNames {
       case "regrole" ->
           found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
       case "regconfig" -> Configuration.named(text).oid();
+      case "regdictionary" ->
+          found(
+              Unaccent.dictionary(text), SqlState.UNDEFINED_OBJECT, "text search dictionary", text);
       case "regproc" -> function(text, session);
       case "regprocedure" -> procedure(text, session);
       case "regoper" -> OperatorNames.bySymbol(text);
@@ -150,6 +153,7 @@ final class ObjectNames {
           case "regoper" -> OperatorNames.symbol(oid);
           case "regoperator" -> OperatorNames.signature(oid);
           case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
+          case "regdictionary" -> oid == Unaccent.DICTIONARY ? "unaccent" : null;
           case "regproc" -> {
             RoutineText own = session.services().routineText(oid);
             yield own == null ? functionName(oid, session) : own.name();

@@ -59,6 +59,7 @@ public final class TextFormats {
           "regtype",
           "regnamespace",
           "regrole",
+          "regdictionary",
           "regconfig" ->
           ObjectNames.read(type, text, session);
       case "xid" -> IntegerText.readOid(text);
@@ -79,6 +80,7 @@ public final class TextFormats {
       case "inet", "cidr" -> NetworkText.read(type, text);
       case "bit", "varbit" -> BitText.read(text);
       case "json" -> JsonText.validated(text);
+      case "hstore" -> HstoreFormats.read(text);
       case "jsonb" -> JsonText.read(text);
       case "jsonpath" -> JsonPath.parse(text);
       default -> readTime(type, modifier, text, session);
@@ -150,6 +152,7 @@ public final class TextFormats {
       case UUID uuid -> uuid.toString();
       case DenseVector vector -> DenseVectorText.write(vector);
       case BitString bits -> bits.digits();
+      case Json.Members pairs when type.equals(Types.HSTORE) -> HstoreFormats.write(pairs);
       case Json json -> JsonText.write(json);
       case Interval interval -> IntervalOutput.write(interval, IntervalStyle.of(session));
       case TimeWithZone time -> DateTimeOutput.timeWithZone(time);

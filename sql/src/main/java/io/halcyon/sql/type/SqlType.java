@@ -1,6 +1,9 @@
 package io.halcyon.sql.type;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A data type. Two are the same if they have the same OID.
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param delimiter between the elements of an array's text
 /// @param details what is known of a type that is not built in, or of a row's fields
 /// @param domain what values of this type are declared to be of; null for the type itself
+/// @param collation of its texts, or of its elements; null to compare by code point
 public record SqlType(
     int oid,
     String name,
@@ -29,7 +33,41 @@ public record SqlType(
     boolean collatable,
     char delimiter,
     @Nullable TypeDetails details,
-    @Nullable Domain domain) {
+    @Nullable Domain domain,
+    @Nullable Collation collation) {
+
+  /// A type without a collation.
+  public SqlType(
+      int oid,
+      String name,
+      String displayName,
+      int length,
+      Kind kind,
+      char category,
+      boolean preferred,
+      int elementOid,
+      int arrayOid,
+      boolean collatable,
+      char delimiter,
+      @Nullable TypeDetails details,
+      @Nullable Domain domain) {
+    this(
+        oid,
+        name,
+        displayName,
+        length,
+        kind,
+        category,
+        preferred,
+        elementOid,
+        arrayOid,
+        collatable,
+        delimiter,
+        details,
+        domain,
+        null);
+  }
+
   /// PostgreSQL's `typtype`.
   public enum Kind {
     BASE,
@@ -130,7 +168,8 @@ public record SqlType(
         collatable,
         delimiter,
         new TypeDetails.Fields(fields),
-        domain);
+        domain,
+        collation);
   }
 
   /// Returns this type as a domain over it; null for the type itself.
@@ -151,7 +190,84 @@ public record SqlType(
         collatable,
         delimiter,
         details,
-        as);
+        as,
+        collation);
+  }
+
+  /// Returns this type with another collation; itself if it can have none.
+  public SqlType collated(@Nullable Collation by) {
+    if (Objects.equals(by, collation) || !(collatable || equals(Types.UNKNOWN))) {
+      return this;
+    }
+    return new SqlType(
+        oid,
+        name,
+        displayName,
+        length,
+        kind,
+        category,
+        preferred,
+        elementOid,
+        arrayOid,
+        collatable,
+        delimiter,
+        details,
+        domain,
+        by);
+  }
+
+  /// Returns it as the type of a column, whose collation is implicit.
+  public SqlType implicitlyCollated() {
+    return collation == null ? this : collated(collation.withExplicit(false));
+  }
+
+  /// Returns the OID of its collation; 0 if it can have none.
+  public int collationOid() {
+    if (collation != null) {
+      return collation.oid();
+    }
+    if (!collatable) {
+      return 0;
+    }
+    return equals(Types.NAME) || elementOid == Types.NAME.oid()
+        ? Collation.C.oid()
+        : Collation.DEFAULT_OID;
+  }
+
+  public boolean hasLinguisticOrder() {
+    return collation != null && collation.linguistic();
+  }
+
+  /// Returns whether its collation makes different texts equal.
+  public boolean isNondeterministic() {
+    return collation != null && !collation.deterministic();
+  }
+
+  /// Returns whether stored keys of this type were made by another release of ICU.
+  public boolean hasOutdatedKeys() {
+    return collation != null && collation.outdated();
+  }
+
+  /// @param remedy the hint of the error
+  /// @throws SqlError 55000 if it {@link #hasOutdatedKeys}
+  public void requireCurrentKeys(String remedy) {
+    if (collation != null && collation.outdated()) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "keys for locale \"%s\" were ordered by ICU %s, but this server has ICU %s"
+                  .formatted(collation.locale(), collation.version(), Collation.ICU_VERSION))
+          .withHint(remedy);
+    }
+  }
+
+  /// Returns whether its collation orders texts as that of another type does.
+  public boolean collatesLike(SqlType other) {
+    return Collation.sameOrder(collation, other.collation);
+  }
+
+  /// Returns whether its collation makes the same texts equal as that of another type does.
+  public boolean equatesLike(SqlType other) {
+    return (!isNondeterministic() && !other.isNondeterministic()) || collatesLike(other);
   }
 
   /// Returns the OID of the domain that this is declared as, or else of the type.

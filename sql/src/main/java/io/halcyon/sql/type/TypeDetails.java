@@ -54,6 +54,10 @@ public sealed interface TypeDetails {
 
   /// A field of a row.
   record Field(String name, SqlType type, int modifier) {
+    public Field {
+      type = type.implicitlyCollated();
+    }
+
     public Field(String name, SqlType type) {
       this(name, type, -1);
     }

@@ -75,6 +75,10 @@ public final class Types {
   public static final SqlType TSVECTOR = named("tsvector");
   public static final SqlType TSQUERY = named("tsquery");
   public static final SqlType CITEXT = named("citext");
+
+  /// Its values are JSON objects of strings and nulls, whose keys have the same order.
+  public static final SqlType HSTORE = named("hstore");
+
   public static final SqlType RECORD = named("record");
   public static final SqlType VOID = named("void");
   public static final SqlType TRIGGER = named("trigger");
@@ -130,8 +134,8 @@ public final class Types {
   /// Returns the type of an array's elements.
   public static SqlType elementOf(SqlType array) {
     return array.details() instanceof TypeDetails.Elements(SqlType element)
-        ? element
-        : byOid(array.elementOid());
+        ? element.collated(array.collation())
+        : byOid(array.elementOid()).collated(array.collation());
   }
 
   /// Returns the type of arrays of `element`, or null if there is none.
@@ -141,7 +145,8 @@ public final class Types {
         || element.isLabelledRecord()) {
       return listOf(element);
     }
-    return element.arrayOid() == 0 ? null : BY_OID.get(element.arrayOid());
+    SqlType array = BY_OID.get(element.arrayOid());
+    return array == null ? null : array.collated(element.collation());
   }
 
   /// Returns an enum.
@@ -184,10 +189,11 @@ public final class Types {
         false,
         element.oid(),
         0,
-        false,
+        element.collatable(),
         ',',
         new TypeDetails.Elements(element),
-        null);
+        null,
+        element.collation());
   }
 
   /// Returns whether values are OIDs that are written as names: `regclass` and its kin.

@@ -4,6 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Comparator;
@@ -11,7 +12,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The order of a type's values: that of `<`, `ORDER BY`, `min` and equality. Strings are compared
-/// by their code points (collation `C`), `NaN` is above all numbers.
+/// by the type's collation, `NaN` is above all numbers.
 public final class Order {
   private Order() {}
 
@@ -28,6 +29,10 @@ public final class Order {
   private static @Nullable Comparator<Object> find(SqlType type) {
     if (type.isArray()) {
       SqlType element = Types.elementOf(type);
+      if (element.hasLinguisticOrder()) {
+        Comparator<Object> order = of(element);
+        return (left, right) -> arrays((SqlArray) left, (SqlArray) right, order);
+      }
       return exists(element) ? (left, right) -> arrays((SqlArray) left, (SqlArray) right) : null;
     }
     return switch (type.carrier()) {
@@ -40,6 +45,9 @@ public final class Order {
   }
 
   private static @Nullable Comparator<Object> objects(SqlType type) {
+    if (type.hasLinguisticOrder()) {
+      return CollatedText.order(type);
+    }
     if (type.isRanges()) {
       return (left, right) -> ((Ranges) left).compareTo((Ranges) right);
     }
@@ -60,7 +68,7 @@ public final class Order {
       case "bytea", "inet", "cidr" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);
-      case "jsonb" -> (left, right) -> ((Json) left).compareTo((Json) right);
+      case "jsonb", "hstore" -> (left, right) -> ((Json) left).compareTo((Json) right);
       case "record" -> (left, right) -> rows((Row) left, (Row) right);
       default -> null;
     };
@@ -118,7 +126,10 @@ public final class Order {
   }
 
   private static int arrays(SqlArray left, SqlArray right, boolean equality) {
-    Comparator<Object> order = required(left.elementType(), equality);
+    return arrays(left, right, required(left.elementType(), equality));
+  }
+
+  private static int arrays(SqlArray left, SqlArray right, Comparator<Object> order) {
     for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
       int compared = nullsLast(order, left.elements()[i], right.elements()[i]);
       if (compared != 0) {
@@ -169,7 +180,11 @@ public final class Order {
             "cannot compare dissimilar column types %s and %s at record column %d"
                 .formatted(type, right.types().get(i), i + 1));
       }
-      int compared = nullsLast(required(type, equality), left.values()[i], right.values()[i]);
+      int compared =
+          nullsLast(
+              required(ofFields(type, right.types().get(i)), equality),
+              left.values()[i],
+              right.values()[i]);
       if (compared != 0) {
         return compared;
       }
@@ -205,5 +220,21 @@ public final class Order {
 
   private static int nullsLast(Comparator<Object> order, @Nullable Object a, @Nullable Object b) {
     return a == null || b == null ? Boolean.compare(a == null, b == null) : order.compare(a, b);
+  }
+
+  /// Returns the type by which two fields are compared: the default collation yields to another.
+  private static SqlType ofFields(SqlType left, SqlType right) {
+    Collation own = left.collation();
+    Collation other = right.collation();
+    if (other == null || left.collatesLike(right)) {
+      return left;
+    }
+    if (own == null || own.oid() == Collation.DEFAULT_OID) {
+      return right;
+    }
+    if (other.oid() == Collation.DEFAULT_OID) {
+      return left;
+    }
+    throw Collation.indeterminate("string comparison");
   }
 }

@@ -28,6 +28,8 @@ public record SqlArray(
   /// There is one empty array, of no dimensions. Drivers send it as one of length 0, and so it may
   /// have been stored.
   public SqlArray {
+    // A collation belongs to an expression, not to its values.
+    elementType = elementType.collated(null);
     if (elements.length == 0 && lengths.length > 0) {
       lengths = new int[0];
       lowerBounds = new int[0];

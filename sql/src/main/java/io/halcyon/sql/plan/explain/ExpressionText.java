@@ -6,6 +6,7 @@ import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -64,6 +65,11 @@ final class ExpressionText {
   private static String composite(BoundExpression.Composite composite, IntFunction<String> over) {
     return switch (composite) {
       case BoundExpression.Call call -> call(call, over);
+      case BoundExpression.Relabel relabel when relabel.changesCollation() ->
+          "(%s COLLATE \"%s\")"
+              .formatted(
+                  of(relabel.operand(), over),
+                  Objects.requireNonNullElse(relabel.type().collation(), Collation.C).locale());
       case BoundExpression.Relabel relabel ->
           "(%s)::%s".formatted(of(relabel.operand(), over), relabel.type().displayName());
       case BoundExpression.TextConversion conversion ->

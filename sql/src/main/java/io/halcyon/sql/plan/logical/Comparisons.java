@@ -69,12 +69,15 @@ public final class Comparisons {
 
   /// Returns whether values of two types can be keys of one hash table.
   public static boolean hashable(SqlType left, SqlType right) {
-    return left.equals(right) || (left.isInteger() && right.isInteger());
+    return (left.equals(right) && left.equatesLike(right))
+        || (left.isInteger() && right.isInteger());
   }
 
   /// Returns whether no expression can tell equal values of a type apart, as one can 1.0 and 1.00.
   public static boolean equalMeansIdentical(SqlType type) {
-    return type.isInteger() || TIMES.contains(type) || CANONICAL.contains(type);
+    return type.isInteger()
+        || TIMES.contains(type)
+        || (CANONICAL.contains(type) && !type.isNondeterministic());
   }
 
   /// Returns a predicate as an equality of two columns that is transitive; null if it is none.
@@ -91,8 +94,28 @@ public final class Comparisons {
   public static boolean keepsEquality(BoundExpression column) {
     return column instanceof BoundExpression.Relabel relabel
         ? relabel.type().equals(Types.TEXT)
+            && !relabel.changesCollation()
             && relabel.operand() instanceof Column own
             && own.type().equals(Types.VARCHAR)
         : Order.exists(column.type());
+  }
+
+  /// Returns whether an expression reads a column with a nondeterministic collation, and so may
+  /// tell the rows of one group apart.
+  public static boolean readsNondeterministic(BoundExpression expression) {
+    return expression instanceof Column
+        ? expression.type().isNondeterministic()
+        : BoundTrees.anyChild(expression, Comparisons::readsNondeterministic);
+  }
+
+  /// Returns the column of its own row that a sort key is, in whatever collation; else null.
+  public static @Nullable Column sortedColumn(BoundExpression key) {
+    return switch (key) {
+      case Column column when column.levelsUp() == 0 -> column;
+      case BoundExpression.Relabel relabel
+          when relabel.changesCollation() && relabel.type().equals(relabel.operand().type()) ->
+          sortedColumn(relabel.operand());
+      default -> null;
+    };
   }
 }

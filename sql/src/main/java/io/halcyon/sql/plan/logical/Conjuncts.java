@@ -151,7 +151,8 @@ public final class Conjuncts {
   public static BoundExpression substitute(
       BoundExpression expression, IntFunction<BoundExpression> replacement) {
     if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
-      return replacement.apply(column.index());
+      return BoundExpression.Relabel.collatingLike(
+          column.type(), replacement.apply(column.index()));
     }
     return BoundTrees.replaceChildren(expression, child -> substitute(child, replacement));
   }

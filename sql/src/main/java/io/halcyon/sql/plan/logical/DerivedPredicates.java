@@ -56,7 +56,7 @@ public record DerivedPredicates(PlanningContext context) {
     BoundExpression right = call.arguments().getLast();
     if (call.function().implementation().equals("textlike")) {
       if (context.value(right) instanceof Constant(_, _, _, String pattern)) {
-        ofPattern(left, pattern, all);
+        ofPattern(BoundExpression.Relabel.collatingLike(Types.TEXT, left), pattern, all);
       }
     } else if (!left.type().equals(right.type())
         && Comparisons.TIMES.contains(left.type())
@@ -72,7 +72,7 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// Texts are ordered by their code points.
+  /// The bounds hold only in the order of code points.
   private static void ofPattern(BoundExpression text, String pattern, List<BoundExpression> all) {
     StringBuilder prefix = new StringBuilder();
     for (int at = 0; at < pattern.length() && "%_".indexOf(pattern.charAt(at)) < 0; at++) {

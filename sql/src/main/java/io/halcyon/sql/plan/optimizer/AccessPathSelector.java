@@ -7,6 +7,7 @@ import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.value.Batch;
@@ -131,14 +132,14 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
   private static boolean ordered(AccessPath path, List<SortKey> order, Set<Integer> fixed) {
     int at = 0;
     for (SortKey wanted : order) {
-      if (!(wanted.expression() instanceof BoundExpression.Column column)
-          || column.levelsUp() > 0) {
+      BoundExpression.Column column = Comparisons.sortedColumn(wanted.expression());
+      if (column == null) {
         return false;
       }
-      if (fixed.contains(column.index())) {
+      if (isFixed(wanted, fixed)) {
         continue;
       }
-      while (at < path.ordering().size() && fixed.contains(index(path.ordering().get(at)))) {
+      while (at < path.ordering().size() && isFixed(path.ordering().get(at), fixed)) {
         at++;
       }
       if (at == path.ordering().size() || !same(path.ordering().get(at), wanted, column.index())) {
@@ -149,14 +150,22 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return true;
   }
 
+  /// Texts that are equal in a nondeterministic collation may differ in another.
+  private static boolean isFixed(SortKey key, Set<Integer> fixed) {
+    return fixed.contains(index(key))
+        && (key.expression() instanceof BoundExpression.Column
+            || !Comparisons.readsNondeterministic(key.expression()));
+  }
+
   private static boolean same(SortKey given, SortKey wanted, int column) {
     return index(given) == column
+        && given.expression().type().collatesLike(wanted.expression().type())
         && given.descending() == wanted.descending()
         && given.nullsFirst() == wanted.nullsFirst();
   }
 
   private static int index(SortKey key) {
-    return key.expression() instanceof BoundExpression.Column column ? column.index() : -1;
+    return Comparisons.columnIndex(key.expression());
   }
 
   /// Returns how many combinations there are of values that conditions name.

@@ -22,11 +22,13 @@ record Distribution(List<Part> parts) {
   /// @param columns of the plan, all of which have this part's value
   record Part(SqlType type, KeyOrder order, Set<Integer> columns) {
     boolean is(BoundExpression key) {
-      return columns.contains(Comparisons.columnIndex(key)) && Comparisons.keepsEquality(key);
+      return columns.contains(Comparisons.columnIndex(key))
+          && Comparisons.keepsEquality(key)
+          && key.type().equatesLike(type);
     }
 
     boolean isEncodedLike(Part other) {
-      return type.equals(other.type) && order.equals(other.order);
+      return type.equals(other.type) && type.collatesLike(other.type) && order.equals(other.order);
     }
 
     Part in(IntStream others) {
@@ -45,6 +47,7 @@ record Distribution(List<Part> parts) {
                 key,
                 part ->
                     part.expression() != null
+                        || part.typeIn(table).hasOutdatedKeys()
                         || !Comparisons.equalMeansIdentical(part.typeIn(table)))
             ? List.of()
             : Lists.map(

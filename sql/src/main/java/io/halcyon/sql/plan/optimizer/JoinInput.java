@@ -9,7 +9,6 @@ import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.plan.estimate.Estimate;
-import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.RuleName;
@@ -34,7 +33,7 @@ final class JoinInput {
   private final BitSet needed;
   private final Map<List<Shape>, Restricted> restricted = new HashMap<>();
 
-  private record Shape(int column, int arrayType, int values, boolean byIndex) {}
+  private record Shape(BoundExpression column, int arrayType, int values, boolean byIndex) {}
 
   /// A plan for the rows whose keys are in some arrays.
   record Restricted(PhysicalPlan plan, List<RuntimeValue> arrays) {
@@ -120,11 +119,7 @@ final class JoinInput {
     List<Shape> shapes = new ArrayList<>();
     keys.forEach(key ->
         shapes.add(
-            new Shape(
-                Comparisons.columnIndex(key.right()),
-                key.arrayType().oid(),
-                values.get(shapes.size()),
-                byIndex)));
+            new Shape(key.right(), key.arrayType().oid(), values.get(shapes.size()), byIndex)));
     return restricted.computeIfAbsent(
         shapes,
         _ -> {

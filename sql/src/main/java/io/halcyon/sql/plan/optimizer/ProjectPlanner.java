@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundExpression.Constant;
 import io.halcyon.sql.bind.BoundQuery.Project;
 import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
@@ -82,12 +83,17 @@ record ProjectPlanner(Planner planner) {
   private static List<SortKey> below(List<SortKey> order, List<BoundExpression> expressions) {
     List<SortKey> below = new ArrayList<>();
     for (SortKey key : order) {
-      if (!(key.expression() instanceof BoundExpression.Column column)
-          || !(expressions.get(column.index()) instanceof BoundExpression.Column source)
-          || source.levelsUp() > 0) {
+      BoundExpression.Column column = Comparisons.sortedColumn(key.expression());
+      BoundExpression.Column source =
+          column == null ? null : Comparisons.sortedColumn(expressions.get(column.index()));
+      if (source == null) {
         return List.of();
       }
-      below.add(new SortKey(source, key.descending(), key.nullsFirst()));
+      below.add(
+          new SortKey(
+              BoundExpression.Relabel.collatingLike(key.expression().type(), source),
+              key.descending(),
+              key.nullsFirst()));
     }
     return below;
   }

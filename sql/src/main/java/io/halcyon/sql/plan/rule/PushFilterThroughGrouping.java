@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Filter;
 import io.halcyon.sql.bind.BoundQuery.Group;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.RuleName;
 import java.util.BitSet;
@@ -25,7 +26,7 @@ final class PushFilterThroughGrouping implements Rule {
   @Override
   public @Nullable BoundQuery apply(BoundQuery node, RuleContext context) {
 
-    if (!(node instanceof Filter filter)) {
+    if (!(node instanceof Filter filter) || Comparisons.readsNondeterministic(filter.condition())) {
       return null;
     }
     return switch (filter.input()) {

@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Filter;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.type.Carrier;
@@ -33,6 +34,8 @@ final class PushFilterThroughSetOperation implements Rule {
   /// is to be subtracted.
   private static boolean goesBelow(BoundExpression condition, BoundQuery.SetOperation set) {
     return Conjuncts.movable(condition)
+        && ((set.all() && set.operator() == Query.SetOperator.UNION)
+            || !Comparisons.readsNondeterministic(condition))
         && (set.operator() != Query.SetOperator.EXCEPT
             || Conjuncts.columns(condition).stream()
                 .mapToObj(column -> set.columns().get(column).type())

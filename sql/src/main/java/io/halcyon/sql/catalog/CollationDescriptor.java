@@ -1,0 +1,61 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.Collation;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A collation that a user has created. Objects that use it contain a copy of its definition.
+public record CollationDescriptor(
+    int id, int schema, String name, Collation definition, @Nullable String comment)
+    implements Descriptor {
+  /// A string or a quoted name, which are skipped, or a clause as the printer writes it.
+  private static final Pattern CLAUSE =
+      Pattern.compile("'[^']*+'|\"[^\"]*+\"| COLLATE ((?:\"[^\"]*+\"|[\\w$.]++)++)");
+
+  public CollationDescriptor {
+    definition = definition.withOid(id);
+  }
+
+  /// Returns the collations that an object contains.
+  public static List<Collation> in(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table ->
+          Stream.concat(
+                  table.columns().stream().flatMap(column -> Stream.ofNullable(column.collation())),
+                  table.indexes().stream()
+                      .flatMap(index -> index.parts().stream())
+                      .flatMap(part -> Stream.ofNullable(part.collation())))
+              .toList();
+      case ViewDescriptor view -> List.copyOf(view.collations().values());
+      case DomainDescriptor domain -> Stream.ofNullable(domain.collation()).toList();
+      case DatabaseDescriptor database -> Stream.ofNullable(database.collation()).toList();
+      default -> List.of();
+    };
+  }
+
+  /// Returns the names in the `COLLATE` clauses of stored texts. Those of users have their schema.
+  public static List<List<String>> namesIn(List<String> texts) {
+    return texts.stream()
+        .filter(text -> text.contains(" COLLATE "))
+        .flatMap(text -> CLAUSE.matcher(text).results())
+        .filter(found -> found.group(1) != null)
+        .map(found -> QuotedName.parts(found.group(1)))
+        .toList();
+  }
+
+  public boolean namedIn(List<String> texts, CatalogSnapshot catalog) {
+    return namesIn(texts).contains(List.of(catalog.schemaName(schema), name));
+  }
+
+  public boolean matches(@Nullable Collation collation) {
+    return collation != null && collation.oid() == id;
+  }
+
+  public boolean usedBy(Descriptor object, CatalogSnapshot catalog) {
+    return Lists.any(in(object), this::matches) || namedIn(Dependencies.texts(object), catalog);
+  }
+}
