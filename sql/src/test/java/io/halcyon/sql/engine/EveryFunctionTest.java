@@ -62,6 +62,7 @@ class EveryFunctionTest {
       jsonb      null ; [1, {"a": 2}] ; {"a": [1]} ; []
       jsonpath   $.a ; $[*] ? (@ > 0)
       citext     ; Éa
+      hstore     ; a=>NULL, b=>1e999999
       regconfig  simple ; english ; 1
       tsvector   ; a ; a:1A,16383 b:2
       tsquery    ; !a ; a:* <16384> (b | !a)
