@@ -98,10 +98,6 @@ revoke execute on procedure app.count_up from public;
 grant execute on procedure app.count_up to "dump reader";
 create table found (doc jsonb, tags text[], name text);
 create index on found using gin (doc jsonb_path_ops, tags, lower(name) gin_trgm_ops) where name <> '';
-create table embedded (id int primary key, v vector(2));
-insert into embedded values (1, '[0.1,-2]'), (2, null);
-create index on embedded using hnsw (v vector_cosine_ops) with (m = 8);
-create index on embedded using ivfflat (v) with (lists = 3);
 
 create table shares (tenant int, who citext primary key);
 create table guarded (id int primary key, tenant int, body text, words tsvector generated always as (to_tsvector('english', body)) stored, asked tsquery);

@@ -28,6 +28,15 @@ class DumpIT {
       insert into "no key" default values returning *;
       """;
 
+  /// Not in the schema's file, which a PostgreSQL without pgvector restores too.
+  private static final String VECTORS =
+      """
+      create table embedded (id int primary key, v vector(2));
+      insert into embedded values (1, '[0.1,-2]'), (2, null);
+      create index on embedded using hnsw (v vector_cosine_ops) with (m = 8);
+      create index on embedded using ivfflat (v) with (lists = 3);
+      """;
+
   private static final String VIEWS =
       "table starred; table a_over; table of_renamed; table a_doubled; table grouped order by id";
 
@@ -42,6 +51,7 @@ class DumpIT {
       psql(
           source,
           "alter role dump_owner createdb password 'p'; alter role dump_owner set timezone = 'UTC'");
+      psql(source, VECTORS);
       run(source, "pg_dump", "--format=directory", "--jobs=3", "--file=" + archive);
       // In the source's order, which is that of privileges. The script then fails to make them.
       psql(target, "create role dump_owner; create role \"dump reader\"");
@@ -59,6 +69,7 @@ class DumpIT {
               "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
               "CREATE TYPE app.pair AS (",
+"CREATE INDEX embedded_v_idx ON public.embedded USING hnsw (v public.vector_cosine_ops) WITH (m='8');",
               "COMMENT ON CONSTRAINT one_each ON public.seats IS 'in the end';",
               "    ADD CONSTRAINT one_each UNIQUE (place) DEFERRABLE INITIALLY DEFERRED;",
               "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",
