@@ -23,14 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class VectorIndexIT {
   private static final String SEARCH =
-      "SELECT n FROM items ORDER BY v <-> '[0.1,0.2,0.3,0.4]' LIMIT 200";
+      "SELECT n FROM items ORDER BY v <-> '[0.1,0.2,0.3,0.4]', n LIMIT 200";
 
   @Test
   void searchesKeepTheirAnswers(@TempDir Path directory) throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).start()) {
       SqlClient sql = cluster.client().sql();
       sql.update(
-          "CREATE TABLE items AS SELECT n, ARRAY[sin(n), sin(n * 1.37), sin(n * 2.113), sin(n * 0.5171)]::vector(4) v FROM generate_series(1, 5500) n");
+          "CREATE TABLE items (n int PRIMARY KEY, v vector(4)); INSERT INTO items SELECT n, ARRAY[sin(n), sin(n * 1.37), sin(n * 2.113), sin(n * 0.5171)] FROM generate_series(1, 5500) n");
       List<Long> exact = numbers(sql.query(SEARCH));
       sql.update("CREATE INDEX near ON items USING ivfflat (v) WITH (lists = 100)");
       List<Long> before = numbers(sql.query(SEARCH));

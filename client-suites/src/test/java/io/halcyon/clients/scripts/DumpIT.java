@@ -69,7 +69,7 @@ class DumpIT {
               "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
               "CREATE TYPE app.pair AS (",
-"CREATE INDEX embedded_v_idx ON public.embedded USING hnsw (v public.vector_cosine_ops) WITH (m='8');",
+              "CREATE INDEX embedded_v_idx ON public.embedded USING hnsw (v public.vector_cosine_ops) WITH (m='8');",
               "COMMENT ON CONSTRAINT one_each ON public.seats IS 'in the end';",
               "    ADD CONSTRAINT one_each UNIQUE (place) DEFERRABLE INITIALLY DEFERRED;",
               "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",

@@ -145,9 +145,9 @@ class VectorIndexTest {
 
   @Test
   void settingsBoundTheSearch() {
-    String query = "select id from t where n % 10 = 0" + NEAREST;
+    String query = "select id from t where n % 2 = 0" + NEAREST;
     long usual = rowsRead(query);
-    assertThat(usual).isLessThan(ROWS / 2);
+    assertThat(usual).isLessThan(ROWS / 5);
     assertThat(rowsRead("set hnsw.ef_search = 10;" + query)).isLessThan(usual);
     assertThat(rowsRead("set hnsw.max_scan_tuples = 10;" + query)).isGreaterThan(ROWS);
     assertThat(sql.ask("set hnsw.ef_search = 0").error()).extracting("sqlState").isEqualTo("22023");
