@@ -1,3 +1,5 @@
+-- As in Halcyon, which has no pg_database_owner.
+alter schema public owner to halcyon;
 create schema archive;
 create table account (id bigint primary key, name text not null check (name <> '')) partition by hash (id);
 create table account_0 partition of account for values with (modulus 2, remainder 0);

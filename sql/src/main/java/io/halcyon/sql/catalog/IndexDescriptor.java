@@ -132,10 +132,23 @@ public record IndexDescriptor(
       this(column, expression, type, descending, nullsFirst, null, null, null, null);
     }
 
-    /// Returns the same part over another table's column.
-    Part onColumn(int id) {
+    /// Returns the same part over another table's columns.
+    Part onColumns(IntUnaryOperator ids) {
+      VectorIndexOptions options =
+          vector == null
+              ? null
+              : new VectorIndexOptions(
+                  vector.method(),
+                  vector.parameters(),
+                  Lists.map(vector.columns(), ids::applyAsInt));
       return new Part(
-          id, expression, type, descending, nullsFirst, terms, exclusion, vector, collation);
+          column == 0 ? 0 : ids.applyAsInt(column),
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          terms,
+          exclusion, options, collation);
     }
 
     Part withExpression(String text, int newType) {
@@ -393,9 +406,7 @@ public record IndexDescriptor(
         unique,
         constraint,
         nullsNotDistinct,
-        Lists.map(
-            parts,
-            part -> part.column() == 0 ? part : part.onColumn(columns.applyAsInt(part.column()))),
+        Lists.map(parts, part -> part.onColumns(columns)),
         Lists.map(include, columns::applyAsInt),
         predicate,
         partFrom,

@@ -34,6 +34,7 @@ record VectorRetraining(StoredEngine engine) {
   private void check(int tableId, long rows) {
     CatalogSnapshot catalog = engine.catalog();
     if (!(catalog.find(tableId) instanceof TableDescriptor known)
+        || known.partitioned()
         || vectorIndexes(known).isEmpty()) {
       return;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,5 +57,37 @@ class PartitionedTablesTest {
     old.storage.level = 13;
     assertThat(old.ask("create table t (id int) partition by list (id)").lines().toString())
         .contains("55000");
+  }
+
+  @Test
+  void partitionsInheritAVectorIndex() {
+    sql.run(
+        "create table v (id int primary key, e vector(2)) partition by range (id); create index near on v using hnsw (e vector_l2_ops); create table v1 partition of v for values from (0) to (10); create table v2 (e vector(2), id int primary key); alter table v attach partition v2 default; insert into v select i, array[i, 0]::vector from generate_series(1, 20) i");
+    String nearest = "select id from v order by e <-> '[9.6,0]' limit 3";
+    assertThat(sql.run("explain " + nearest).toString()).contains("near");
+    assertThat(sql.run(nearest)).containsExactly("10", "9", "11");
+    sql.run("reindex index near; reindex index v2_e_idx");
+    assertThat(sql.run(nearest)).containsExactly("10", "9", "11");
+  }
+
+  @Test
+  void largeJoinsReadThePartitions() {
+    sql.run("insert into t select i, 1 from generate_series(1, 8000) i; insert into loose table t");
+    sql.run("analyze");
+    assertThat(sql.run("select count(*), sum(t.n) from t join loose using (id)"))
+        .containsExactly("8000,8000");
+    assertThat(sql.run("select count(*) from t join low using (n)")).containsExactly("72000");
+  }
+
+  @Test
+  void aRowHasOneVersionThroughItsParentAndItsPartition() {
+    List<String> version = sql.run("insert into t values (1) returning xmin");
+    assertThat(sql.run("select xmin from t"))
+        .isEqualTo(version)
+        .isEqualTo(sql.run("select xmin from low"));
+    assertThat(
+            sql.run(
+                "insert into t values (1), (50) on conflict (id) do update set n = 1 returning xmax = 0"))
+        .containsExactly("f", "t");
   }
 }
