@@ -148,7 +148,9 @@ public record IndexDescriptor(
           descending,
           nullsFirst,
           terms,
-          exclusion, options, collation);
+          exclusion,
+          options,
+          collation);
     }
 
     Part withExpression(String text, int newType) {

@@ -62,7 +62,15 @@ record PartitionPruner(
   boolean isKnown(Comparison comparison) {
     return context != null
         || comparison.value() == null
-        || comparison.value() instanceof BoundExpression.Constant;
+        || comparison.value() instanceof BoundExpression.Constant
+        || isConstantList(comparison);
+  }
+
+  private static boolean isConstantList(Comparison comparison) {
+    return comparison.kind() == Comparison.Kind.IN
+        && comparison.value() instanceof BoundExpression.ArrayConstructor list
+        && !list.nested()
+        && list.elements().stream().allMatch(BoundExpression.Constant.class::isInstance);
   }
 
   /// Returns whether a comparison restricts a part of the key.
@@ -150,6 +158,12 @@ record PartitionPruner(
         switch (comparison.value()) {
           case null -> PartitionBound.Special.NULL;
           case BoundExpression.Constant constant -> constant.value();
+          case BoundExpression.ArrayConstructor list when isConstantList(comparison) ->
+              SqlArray.of(
+                  comparison.valueType(),
+                  list.elements().stream()
+                      .flatMap(each -> Stream.ofNullable(((BoundExpression.Constant) each).value()))
+                      .toList());
           case BoundExpression other ->
               CompiledExpression.value(other, Objects.requireNonNull(context));
         };
