@@ -93,6 +93,9 @@ class TlsIT {
           .hasMessageContaining("permission denied for keys");
       assertThatThrownBy(() -> bob.feed(FeedSpec.tables("parcels")).next())
           .hasMessageContaining("permission denied for table parcels");
+      sql.update("GRANT SELECT (id) ON parcels TO bob");
+      assertThatThrownBy(() -> bob.feed(FeedSpec.tables("parcels")).next())
+          .hasMessageContaining("permission denied for table parcels");
       sql.update("GRANT SELECT ON parcels TO bob");
       try (Feed feed = bob.feed(FeedSpec.tables("parcels"))) {
         assertThat(feed.next()).isPresent();

@@ -131,12 +131,10 @@ public final class ReadingGuard implements Catalog {
     ownColumns.forEach(
         used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
     for (UsedColumns used : indirectColumns) {
-      // The query of a view is bound even for DML that reads nothing through it.
-      if (!used.user.may(used.privilege, (int) used.relation.id())
-          && Lists.any(
-              indirect,
-              each ->
-                  each.privilege() == used.privilege && each.relation() == used.relation.id())) {
+      // DML that names no column needs no SELECT through a view. But whoever may read only some
+      // columns
+      // must not test the others by the WHERE of a view of their own.
+      if (used.user.mayOnAnyColumn(used.privilege, (int) used.relation.id())) {
         used.requireOf(used.user, snapshot);
       }
     }

@@ -32,6 +32,7 @@ class ColumnPrivilegesTest {
         "copy staff from stdin",
         "copy staff (id, name) from stdin",
         "select xmin from staff",
+        "create temp view v as select name from staff where pay = 1; update v set name = 'x'",
         "select pay from staff where id = 1",
         "declare c cursor with hold for select pay from staff",
         "do 'begin perform pay from staff; end'",

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,6 +49,23 @@ class RowVersionsTest {
         .hasSize(1)
         .doesNotContain(current)
         .isEqualTo(other.run("select xmin from t"));
+  }
+
+  @Test
+  void aVersionIsFourUnsignedBytesInTheBinaryFormat() {
+    one.run("create table versions (v xid)");
+    one.run("copy (select '4294967294'::xid) to stdout (format binary)");
+    assertThat(HexFormat.of().formatHex(one.copied.toByteArray())).endsWith("00000004fffffffeffff");
+    one.toCopy.add(one.copied.toByteArray());
+    one.run("copy versions from stdin (format binary)");
+    assertThat(one.run("table versions")).containsExactly("4294967294");
+  }
+
+  @Test
+  void aHeldCursorHasVersions() {
+    List<String> version = one.run("insert into t values (1) returning xmin");
+    one.run("declare c cursor with hold for select xmin from t");
+    assertThat(one.run("fetch c")).isEqualTo(version);
   }
 
   @Test

@@ -123,6 +123,11 @@ class AutocommitQueriesIT {
 
       run(owner, "revoke select on notes from alice");
       failsWith("42501", () -> values(query));
+
+      run(owner, "grant select (author, topic) on notes to alice");
+      assertThat(values(query)).containsExactly("alice");
+      run(owner, "revoke select (topic) on notes from alice");
+      failsWith("42501", () -> values(query));
     }
   }
 
