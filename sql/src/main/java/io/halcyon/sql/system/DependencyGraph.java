@@ -221,6 +221,7 @@ final class DependencyGraph {
     ObjectAddress own = FUNCTION.at(function.id());
     needs(own, SCHEMA.at(function.schema()));
     needs(own, TYPE.at(function.result()));
+    function.supportFunctions().forEach(id -> needs(own, FUNCTION.at(id)));
     needs(own, TYPE.at(RowTypes.oid(catalog.find(function.rowsOf()))));
     if (function.language() == FunctionDescriptor.Language.PLPGSQL) {
       needs(own, LANGUAGE.at(PgFunctions.PLPGSQL));

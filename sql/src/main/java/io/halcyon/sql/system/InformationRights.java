@@ -27,7 +27,8 @@ final class InformationRights {
         SystemTable.of("information_schema.applicable_roles", InformationRights::applicable),
         new PrivilegeView(false, true).named("table_privileges"),
         new PrivilegeView(false, false).named("role_table_grants"),
-        new PrivilegeView(true, true).named("column_privileges"));
+        new PrivilegeView(true, true).named("column_privileges"),
+        new PrivilegeView(true, false).named("role_column_grants"));
   }
 
   private static List<RoleDescriptor> own(CatalogSnapshot catalog, SessionContext session) {

@@ -210,6 +210,9 @@ final class PgRelations {
   /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.
   private static void columns(
       SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
+    systemColumn(rows, table, "tableoid", Types.OID, -6);
+    systemColumn(rows, table, "xmax", Types.XID, -4);
+    systemColumn(rows, table, "xmin", Types.XID, -2);
     BitSet shown = new BitSet();
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
       column(rows, table, column);
@@ -222,6 +225,14 @@ final class PgRelations {
       attribute(
           rows, table.id(), "........pg.dropped." + number + "........", Types.INT4, number, -1);
       var _ = rows.all(0, "atttypid", "attstattarget").set("attisdropped", true);
+    }
+  }
+
+  private static void systemColumn(
+      SystemRows rows, TableDescriptor table, String name, SqlType type, int number) {
+    if (table.column(name) == null) {
+      attribute(rows, table.id(), name, type, number, -1);
+      var _ = rows.set("attnotnull", true).set("attstattarget", 0);
     }
   }
 

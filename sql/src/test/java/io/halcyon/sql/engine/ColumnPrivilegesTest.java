@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,23 @@ class ColumnPrivilegesTest {
     String update = "update staff set name = '" + name + "' where id = 1";
     assertThat(owner.ask(update).lines().toString()).contains("4711");
     assertThat(clerk.ask(update).lines().toString()).contains("! 23").doesNotContain("4711");
+  }
+
+  @Test
+  void partitionsRevealNoHiddenColumn() {
+    owner.run("create table parts (n int check (n <> 5), pay int) partition by range (n, pay)");
+    owner.run("create table leaf (pay int, n int constraint parts_n_check check (n <> 5))");
+    owner.run("alter table parts attach partition leaf for values from (0, 0) to (9, 0)");
+    owner.run("insert into parts values (1, 4711); grant select (n), update (n) on parts to clerk");
+    assertThat(clerk.run("update parts set n = n + 1 returning n")).containsExactly("2");
+    for (String read :
+        List.of("pay from parts", "p from parts p", "xmin from parts", "n from leaf")) {
+      assertThat(clerk.ask("select " + read).lines().getFirst()).startsWith("! 42501");
+    }
+    for (String update : List.of("update parts set n = 5", "update parts set n = 10")) {
+      assertThat(owner.ask(update).lines().toString()).contains("4711");
+      assertThat(clerk.ask(update).lines().toString()).contains("! 23514").doesNotContain("4711");
+    }
   }
 
   @Test

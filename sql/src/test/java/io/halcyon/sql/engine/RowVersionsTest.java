@@ -69,6 +69,27 @@ class RowVersionsTest {
   }
 
   @Test
+  void aPartitionedTableShowsTheVersionsOfItsPartitions() {
+    one.run("drop table t; create table t (id int primary key, n int) partition by list (id)");
+    one.run("create table first partition of t for values in (1)");
+    one.run("create table rest partition of t default");
+    String version = one.run("insert into t values (1, 1) returning xmin").getFirst();
+    assertThat(one.run("select xmin from t union all select xmin from first"))
+        .containsExactly(version, version);
+    assertThat(save(version)).hasSize(1).isEqualTo(one.run("select xmin from t"));
+    assertThat(save(version)).isEmpty();
+    assertThat(one.run("update t set id = 2 returning xmin"))
+        .isEqualTo(one.run("select xmin from rest"));
+    assertThat(
+            one.run(
+                "insert into t values (3), (1), (2) on conflict (id) do update set n = 0 returning id, xmax = 0"))
+        .containsExactly("3,t", "1,t", "2,f");
+    one.run("create view v as select id, xmin as version from t");
+    assertThat(one.run("select version from v where id = 3"))
+        .isEqualTo(one.run("delete from v where id = 3 returning version"));
+  }
+
+  @Test
   void longScansAndIndexScansHaveVersions() {
     one.run("create index on t (n); insert into t values (0, 0)");
     one.run("insert into t select g, g from generate_series(1, 3000) g");
