@@ -200,6 +200,29 @@ class VectorIndexTest {
   }
 
   @Test
+  void aPartitionIsSearchedByItsOwnIndex() {
+    sql.run("create table u (id int, v vector(6)) partition by range (id)");
+    sql.run("create table u1 as select v, id from t");
+    sql.run("alter table u attach partition u1 default");
+    sql.run("create index on u using hnsw (v vector_l2_ops) with (m = 32)");
+    sql.run("reindex index u1_v_idx");
+    String query = "select id from u order by v <-> (select v from t where id = 7) limit 1";
+
+    assertThat(sql.run(query)).containsExactly("7");
+    assertThat(rowsRead(query)).isLessThan(ROWS / 2);
+  }
+
+  @Test
+  void policiesHideCandidates() {
+    sql.run("begin; create role reader; grant select on t to reader");
+    sql.run("alter table t enable row level security; create policy odd on t using (n % 2 = 1)");
+    sql.run("set local role reader");
+
+    assertThat(sql.run("select id % 2 from t" + NEAREST)).hasSize(10).containsOnly("1");
+    assertThat(rowsRead("select id from t" + NEAREST)).isLessThan(ROWS / 5);
+  }
+
+  @Test
   void shardsRankAnExactSearch() {
     sql.run(
         "create table u as select i, array_fill(i, '{128}')::vector v from generate_series(1, 2000) i");
