@@ -166,6 +166,8 @@ final class Loader {
   }
 
   private void copy(String table, Stream<String> rows) throws SQLException, IOException {
+    // Both systems load faster into a table that the same transaction has truncated.
+    session.execute("TRUNCATE " + table);
     try (OutputStream out = session.copyInto(table)) {
       for (var each = rows.iterator(); each.hasNext(); ) {
         out.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
