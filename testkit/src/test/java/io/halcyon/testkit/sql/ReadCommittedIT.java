@@ -62,7 +62,7 @@ class ReadCommittedIT {
       before.forEach(first::update);
       second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
       Future<T> waiting = others.submit(() -> statement.apply(second));
-      awaitWaiting();
+      awaitWaiting(waiting);
       first.update("COMMIT");
       T result = waiting.get();
       second.update("COMMIT");
@@ -72,8 +72,8 @@ class ReadCommittedIT {
     }
   }
 
-  /// Returns when a transaction waits for another one.
-  private static void awaitWaiting() throws InterruptedException {
+  /// Returns when a statement waits for another transaction.
+  private static void awaitWaiting(Future<?> statement) throws InterruptedException {
     ManagedChannel channel =
         Grpc.newChannelBuilder(cluster.routerAddress(), InsecureChannelCredentials.create())
             .build();
@@ -82,6 +82,7 @@ class ReadCommittedIT {
       ListTransactionsRequest waiting =
           ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
       for (int tries = 0; stub.listTransactions(waiting).getTransactionsCount() == 0; tries++) {
+        assertThat(statement).as("a statement that must wait").isNotDone();
         assertThat(tries).as("looks for a transaction that waits").isLessThan(5_000);
         assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
       }
@@ -152,7 +153,7 @@ class ReadCommittedIT {
       second.update("SET default_transaction_isolation = 'read committed'");
       Future<Long> waiting =
           others.submit(() -> second.update("UPDATE taken SET n = n + 10 WHERE id = " + id));
-      awaitWaiting();
+      awaitWaiting(waiting);
       first.update("COMMIT");
       waiting.get();
     }
@@ -174,7 +175,7 @@ class ReadCommittedIT {
                   INSERT INTO wide SELECT i, i FROM generate_series(1, 1010) i ON CONFLICT (id) DO UPDATE SET n = excluded.n;
                   COMMIT
                   """));
-      awaitWaiting();
+      awaitWaiting(waiting);
       first.update("COMMIT");
       assertThatThrownBy(waiting::get).hasMessageContaining("40001");
     }
