@@ -110,7 +110,10 @@
     <halcyon.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</halcyon.jvm.flags>
     <!-- Test classes that run side by side: most wait for elections and disks, or use one core. -->
     <halcyon.forks>2</halcyon.forks>
-    <surefire.argLine>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${halcyon.jvm.flags}</surefire.argLine>
+    <!-- A full collection outlasts an embedded cluster's election timeout, and the election drops row locks. -->
+    <halcyon.test.memory>-Xms512m -Xmx2g -XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=256m</halcyon.test.memory>
+    <halcyon.test.pages/>
+    <surefire.argLine>${halcyon.test.memory} ${halcyon.test.pages} -XX:TieredStopAtLevel=1 ${halcyon.jvm.flags}</surefire.argLine>
   </properties>
 
   <dependencyManagement>
@@ -417,6 +420,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><halcyon.test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</halcyon.test.pages></properties>
+    </profile>
     <profile>
       <id>all</id>
       <activation><property><name>all</name></property></activation>
