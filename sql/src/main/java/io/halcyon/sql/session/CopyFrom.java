@@ -17,6 +17,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The data of one `COPY FROM`: reads it from the client, converts its fields and gives them to the
@@ -35,6 +36,8 @@ final class CopyFrom {
   private final List<OutputColumn> columns;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
   private final long[] lines = new long[Batch.ROWS];
+  // For each column; made for each batch, since their memory budget is never released.
+  private List<UnaryOperator<Object>> modifiers = List.of();
   private long bytes;
 
   CopyFrom(SqlSession session, Client client, CopyFormat format, RowSink sink, String table) {
@@ -146,10 +149,16 @@ final class CopyFrom {
           fields,
           line);
     }
+    if (rows.isEmpty()) {
+      modifiers =
+          columns.stream()
+              .map(each -> Fitted.compiled(each.type(), each.modifier(), context))
+              .toList();
+    }
     @Nullable Object[] row = new @Nullable Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
       Object field = fields.get(i);
-      row[i] = field == null ? null : value(columns.get(i), field, line);
+      row[i] = field == null ? null : value(i, field, line);
     }
     lines[rows.size()] = line;
     rows.add(row);
@@ -158,7 +167,8 @@ final class CopyFrom {
     }
   }
 
-  private Object value(OutputColumn column, Object field, long line) {
+  private Object value(int index, Object field, long line) {
+    OutputColumn column = columns.get(index);
     SqlType type = column.type();
     try {
       Object read;
@@ -169,7 +179,7 @@ final class CopyFrom {
         bytes += ((byte[]) field).length;
         read = BinaryFormats.read(type, (byte[]) field, format.encoding());
       }
-      return Fitted.to(type, column.modifier(), read, context);
+      return modifiers.get(index).apply(read);
     } catch (SqlError e) {
       String shown = field instanceof String text ? ": \"" + shortened(text) + "\"" : "";
       throw e.withContext(place(line) + ", column " + column.name() + shown);

@@ -15,11 +15,13 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +30,22 @@ public final class Fitted {
   private Fitted() {}
 
   public static Object to(SqlType type, int modifier, Object value, SessionContext context) {
+    return compiled(type, modifier, context).apply(value);
+  }
+
+  /// Returns what fits many values of one type. Not thread-safe.
+  static UnaryOperator<Object> compiled(SqlType type, int modifier, SessionContext context) {
     if (modifier < 0) {
-      return value;
+      return UnaryOperator.identity();
     }
-    BoundExpression constant = new BoundExpression.Constant(new Position(0), type, -1, value);
-    BoundExpression fitted = RowExpressions.fitted(constant, type, modifier);
+    BoundExpression input = new BoundExpression.Column(new Position(0), type, -1, 0, 0, "", "");
+    CompiledExpression fitted =
+        CompiledExpression.of(RowExpressions.fitted(input, type, modifier), 1);
     EvaluationContext evaluation = Executor.contextWithoutTables(context);
-    return Objects.requireNonNull(CompiledExpression.value(fitted, evaluation));
+    return value -> {
+      Batch row = new Batch(1, List.of(Vector.repeat(type.carrier(), value, 1)));
+      return Objects.requireNonNull(fitted.evaluate(row, evaluation).get(0));
+    };
   }
 
   /// Returns a value made to fit a field of a row.
