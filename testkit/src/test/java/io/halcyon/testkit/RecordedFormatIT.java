@@ -147,7 +147,8 @@ class RecordedFormatIT {
         Levels.OWNERS_PRIVILEGES,
         Levels.ROW_LOCK_MODES,
         Levels.FAULT_ISOLATION,
-        Levels.SPLITS
+        Levels.SPLITS,
+        Levels.PARTITIONS
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -215,8 +216,15 @@ class RecordedFormatIT {
       }
       if (level < Levels.SPLITS) {
         refusedUntilFinalized(sql, LOCAL_INDEX);
+      }
+      if (level < Levels.PARTITIONS) {
+        refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        LevelFourteen.write(sql);
+      }
+      LevelFourteen.read(sql);
+      if (level < Levels.SPLITS) {
         writeLevelThirteen(cluster);
       }
       readLevelThirteen(cluster);
@@ -527,6 +535,7 @@ class RecordedFormatIT {
     sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
     writeLevelTwelve(sql);
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
+    LevelFourteen.write(sql);
     writeLevelThirteen(cluster);
   }
 
