@@ -84,7 +84,7 @@ class OptimizerTest {
   @Test
   void aRuntimeFilterIsDroppedForTooManyRows() {
     String query =
-        "select count(*) from unnest(array(select generate_series(60000, 0, -1))) i join children c on c.a = i";
+        "select count(*) from unnest(array(select generate_series(126000, 0, -1))) i join children c on c.a = i";
     assertThat(String.join("\n", SQL.run("explain analyze " + query)))
         .contains("Runtime Filter", "Given Up For: Unfiltered Input");
     assertThat(SQL.run(query)).containsExactly("8000");

@@ -43,6 +43,7 @@ class PlanCostsTest {
             estimate(
                 "rows=", "select from t x, t y where x.a = 1 and y.a = 2 or x.a = 2 and y.a = 1"))
         .isBetween(4_500.0, 5_500.0);
+    assertThat(estimate("rows=", "select from t where a = 1 or a = 2")).isBetween(90.0, 110.0);
   }
 
   @ParameterizedTest

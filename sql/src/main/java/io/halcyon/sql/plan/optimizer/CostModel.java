@@ -23,6 +23,9 @@ final class CostModel {
   static final double HASH_INSERT = 0.25;
   static final double HASH_PROBE = 0.1;
 
+  /// To insert into the small hash table of a colocated join.
+  static final double WINDOW_INSERT = 0.1;
+
   /// To send a shard's partial aggregate and merge it.
   static final double PARTIAL_GROUP = 1;
 
@@ -88,6 +91,11 @@ final class CostModel {
   static double broadcast(double rows, int width, double scanned) {
     double pages = Math.max(ASSUMED_SHARDS, scanned / FRAGMENT_PAGE_ROWS);
     return transfer(rows, width) + pages * PARALLEL * rows * (HASH_PROBE + width * BYTE);
+  }
+
+  /// Returns the cost of sending a runtime filter again for the further pages of a long scan.
+  static double resentFilter(double keys, double scanned) {
+    return broadcast(keys, Long.BYTES, scanned) - broadcast(keys, Long.BYTES, 0);
   }
 
   static double transfer(double rows, int width) {

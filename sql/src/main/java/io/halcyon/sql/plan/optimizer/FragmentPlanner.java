@@ -266,7 +266,7 @@ final class FragmentPlanner {
                 join.needed(),
                 lookup(right.plan, scan, shardKey)),
             true),
-        right.plan.cost().plus(right.plan.rows() * CostModel.HASH_INSERT * CostModel.PARALLEL),
+        right.plan.cost().plus(right.plan.rows() * CostModel.WINDOW_INSERT * CostModel.PARALLEL),
         0);
   }
 

@@ -36,6 +36,9 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
 
   private static final int FILTER_ROWS_MAX = 50_000;
 
+  /// Execution allows more, since an underestimate would otherwise read the whole right input.
+  private static final int FILTER_ACTUAL_ROWS_MAX = 125_000;
+
   /// A runtime filter is not worth planning for a cheaper input.
   private static final double FILTERED_COST_MIN = 2_000;
 
@@ -151,6 +154,11 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
           Math.min(
               work, REVERSAL * CostModel.hash(left.rows(), left.width(), right.rows(), memory));
     }
+    if (filter != null
+        && right.operator() instanceof PhysicalOperator.Scan scan
+        && !JoinInput.seeks(right)) {
+      work += CostModel.resentFilter(left.rows(), scan.path().cost());
+    }
     Cost first =
         filter == null
             ? left.cost()
@@ -207,7 +215,10 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     return hash(
         join,
         new Restriction(
-            Restriction.Mode.RUNTIME_FILTER, matches.bindings(keys), matches.plan(), rowsMax));
+            Restriction.Mode.RUNTIME_FILTER,
+            matches.bindings(keys),
+            matches.plan(),
+            streaming || byIndex ? rowsMax : FILTER_ACTUAL_ROWS_MAX));
   }
 
   /// Returns the distinct values of each key, cut to three binary digits so that join orders share

@@ -164,8 +164,13 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             bounds,
             sorted ? null : required.ranking(),
             sorted ? fallback(all, paths, required) : null);
+    // The path has counted an OR and what was derived from it as independent.
+    boolean countedTwice =
+        nearest == null
+            && !derived.isEmpty()
+            && Lists.any(predicates, BoundExpression.Or.class::isInstance);
     double rows =
-        Lists.any(predicates, ScanPlanner::hasSubquery)
+        countedTwice || Lists.any(predicates, ScanPlanner::hasSubquery)
             ? planner.estimator().scanRows(scan, predicates)
             : path.rows();
     int width = CostModel.width(scan.columns(), required.needed());
