@@ -154,12 +154,10 @@ final class BlockQueries {
     String made = source.dynamic() ? sql(source) : null;
     Statement query =
         only(made == null ? statements(source.text()) : Scripts.parse(made).statements());
-    if (!(query instanceof Query
-        || query instanceof MaintenanceStatement.Explain
-        || returns(query))) {
+    if (!returnsRows(query)) {
       throw new SqlError(
           SqlState.INVALID_CURSOR_DEFINITION,
-          "cannot open a statement that returns no rows as cursor");
+          query instanceof SessionStatement.Execute ? "cannot open EXECUTE query as cursor" : "cannot open a statement that returns no rows as cursor");
     }
     List<Typed> using = source.using().stream().map(this::value).toList();
     long before = variables.boundBytes();
@@ -170,8 +168,10 @@ final class BlockQueries {
         given + (made == null ? variables.boundBytes() - before : PreparedMemory.estimate(made)));
   }
 
-  private static boolean returns(Statement statement) {
+  private boolean returnsRows(Statement statement) {
     return switch (statement) {
+      case Query _, MaintenanceStatement.Explain _ -> true;
+      case SessionStatement.Execute execute -> returnsRows(session.named().statementOf(execute));
       case DataStatement.Insert insert -> !insert.returning().isEmpty();
       case DataStatement.Update update -> !update.returning().isEmpty();
       case DataStatement.Delete delete -> !delete.returning().isEmpty();
@@ -219,6 +219,10 @@ final class BlockQueries {
   }
 
   Rows open(Statement statement, List<Typed> using, boolean withVariables) {
+    if (NamedStatements.executes(statement)) {
+      Runs.Filled filled = session.named().filled(statement);
+      return session.engine().execute(filled.prepared(), filled.parameters(), session.context());
+    }
     if (OwnStatements.isOne(statement)) {
       throw SqlError.unsupported("this statement in DO or a function");
     }

@@ -2,8 +2,10 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
@@ -100,15 +102,35 @@ public final class NamedStatements {
   }
 
   private Prepared prepared(Named statement, Statement executing) {
-    Statement meant =
-        executing instanceof MaintenanceStatement.Explain(var at, var options, _)
-            ? new MaintenanceStatement.Explain(at, options, statement.statement())
-            : statement.statement();
-    return prepared(meant, statement.declared());
+    return prepared(substitute(executing, statement.statement()), statement.declared());
   }
 
   private Prepared prepared(Statement statement, List<SqlType> declared) {
     return session.engine().prepare(statement, declared, session.context());
+  }
+
+  /// Puts a prepared statement in the place of its `EXECUTE`.
+  private static Statement substitute(Statement executing, Statement prepared) {
+    return switch (executing) {
+      case MaintenanceStatement.Explain(var at, var options, var explained) ->
+          new MaintenanceStatement.Explain(at, options, substitute(explained, prepared));
+      case TableStatement.CreateTableAs as -> {
+        if (!(prepared instanceof Query)) {
+          throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        }
+        yield new TableStatement.CreateTableAs(
+            as.at(),
+            as.persistence(),
+            as.materializedView(),
+            as.ifNotExists(),
+            as.name(),
+            as.columns(),
+            as.parameters(),
+            prepared,
+            as.withData());
+      }
+      default -> prepared;
+    };
   }
 
   /// Returns the columns of a statement that {@link #executes}; none if its name is unknown.
@@ -117,28 +139,40 @@ public final class NamedStatements {
     return statement == null ? List.of() : prepared(statement, executing).columns();
   }
 
-  /// Returns whether a statement is an `EXECUTE`, or explains one.
+  /// Returns whether a statement is an `EXECUTE`, explains one, or creates a table from one.
   static boolean executes(Statement statement) {
-    return explained(statement) instanceof SessionStatement.Execute;
+    return innermost(statement) instanceof SessionStatement.Execute;
   }
 
-  private static Statement explained(Statement statement) {
-    return statement instanceof MaintenanceStatement.Explain explain
-        ? explain.statement()
-        : statement;
+  private static Statement innermost(Statement statement) {
+    return switch (statement) {
+      case MaintenanceStatement.Explain explain -> innermost(explain.statement());
+      case TableStatement.CreateTableAs as -> as.source();
+      default -> statement;
+    };
   }
 
   private static SessionStatement.Execute execute(Statement statement) {
-    return (SessionStatement.Execute) explained(statement);
+    return (SessionStatement.Execute) innermost(statement);
+  }
+
+  /// Returns the statement that an `EXECUTE` names.
+  Statement statementOf(SessionStatement.Execute execute) {
+    return find(execute).statement();
+  }
+
+  private Named find(SessionStatement.Execute execute) {
+    Named statement = named.get(execute.name());
+    if (statement == null) {
+      throw unknown(execute.name());
+    }
+    return statement;
   }
 
   /// Returns what is to be run for a statement that {@link #executes}.
   Runs.Filled filled(Statement executing) {
     SessionStatement.Execute execute = execute(executing);
-    Named statement = named.get(execute.name());
-    if (statement == null) {
-      throw unknown(execute.name());
-    }
+    Named statement = find(execute);
     Prepared prepared = prepared(statement, executing);
     if (prepared.parameters().size() != execute.arguments().size()) {
       throw new SqlError(
