@@ -23,6 +23,10 @@ final class ToCharFunctions {
         "timestamp_to_char",
         (Long a, String format) -> DateTimeWriter.timestamp(a, 0, () -> "", format));
     table.twoIn("timestamptz_to_char", ToCharFunctions::zoned);
+    table.any(
+        "timeofday",
+        (_, session) ->
+            zoned(session.services().nowMicros(), "Dy Mon DD HH24:MI:SS.US YYYY TZ", session));
     table.two(
         "interval_to_char", (Interval a, String format) -> DateTimeWriter.interval(a, format));
     table.two("to_date", ToCharFunctions::date);
