@@ -97,7 +97,7 @@ public final class BlockReader {
     }
     words.expect("begin");
     around.push(new Around(label, false));
-    List<Step> steps = steps();
+    List<LocatedStep> steps = steps();
     List<Step.Handler> handlers = new ArrayList<>();
     if (words.accept("exception")) {
       while (words.accept("when")) {
@@ -137,14 +137,15 @@ public final class BlockReader {
     return new Step.Handler(states, steps());
   }
 
-  private List<Step> steps() {
+  private List<LocatedStep> steps() {
     if (++depth > NESTING_MAX) {
       throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "blocks are nested too deeply");
     }
-    List<Step> steps = new ArrayList<>();
+    List<LocatedStep> steps = new ArrayList<>();
     while (!words.is("end", "exception", "when", "else", "elsif", "elseif")) {
       if (!words.accept("null")) {
-        steps.add(step());
+        String label = label();
+        steps.add(new LocatedStep(words.line(), step(label)));
       }
       words.expect(";");
     }
@@ -152,8 +153,7 @@ public final class BlockReader {
     return List.copyOf(steps);
   }
 
-  private Step step() {
-    String label = label();
+  private Step step(@Nullable String label) {
     if (words.is("loop", "while", "for", "foreach")) {
       return loop(label);
     }
@@ -183,9 +183,9 @@ public final class BlockReader {
     do {
       branches.add(branch());
     } while (words.accept("elsif", "elseif"));
-    List<Step> otherwise = words.accept("else") ? steps() : List.of();
+    List<LocatedStep> otherwise = words.accept("else") ? steps() : List.of();
     words.expect("end", "if");
-    return new Step.Choice(null, List.copyOf(branches), otherwise);
+    return new Step.Choice("IF", null, List.copyOf(branches), otherwise);
   }
 
   private Step cases() {
@@ -194,9 +194,9 @@ public final class BlockReader {
     while (words.accept("when")) {
       branches.add(branch());
     }
-    List<Step> otherwise = words.accept("else") ? steps() : null;
+    List<LocatedStep> otherwise = words.accept("else") ? steps() : null;
     words.expect("end", "case");
-    return new Step.Choice(operand, List.copyOf(branches), otherwise);
+    return new Step.Choice("CASE", operand, List.copyOf(branches), otherwise);
   }
 
   private Step loop(@Nullable String label) {
@@ -217,7 +217,7 @@ public final class BlockReader {
     }
     words.expect("loop");
     around.push(new Around(label, true));
-    List<Step> steps = steps();
+    List<LocatedStep> steps = steps();
     end("end", "loop");
     return new Step.Loop(label, rounds, steps);
   }

@@ -15,7 +15,7 @@ public sealed interface Step {
   record Block(
       @Nullable String label,
       List<Declared> declarations,
-      List<Step> steps,
+      List<LocatedStep> steps,
       List<Handler> handlers,
       boolean columnsFirst)
       implements Step {}
@@ -52,17 +52,22 @@ public sealed interface Step {
   /// `WHEN … THEN …` of errors.
   ///
   /// @param sqlStates which errors; null stands for `OTHERS`
-  record Handler(List<@Nullable String> sqlStates, List<Step> steps) {}
+  record Handler(List<@Nullable String> sqlStates, List<LocatedStep> steps) {}
 
   /// `IF` and `CASE`.
   ///
+  /// @param keyword which of the two it is
   /// @param operand null unless the conditions are lists of values that it is to be among
   /// @param otherwise what is done if no condition holds; null if that is an error
-  record Choice(@Nullable String operand, List<Branch> branches, @Nullable List<Step> otherwise)
+  record Choice(
+      String keyword,
+      @Nullable String operand,
+      List<Branch> branches,
+      @Nullable List<LocatedStep> otherwise)
       implements Step {}
 
   /// What is done if a condition holds.
-  record Branch(String condition, List<Step> steps) {}
+  record Branch(String condition, List<LocatedStep> steps) {}
 
   /// `variable[subscripts] := expression`.
   ///
@@ -113,7 +118,7 @@ public sealed interface Step {
   record Source(String text, boolean dynamic, List<String> using) {}
 
   /// `LOOP … END LOOP`.
-  record Loop(@Nullable String label, Rounds rounds, List<Step> steps) implements Step {}
+  record Loop(@Nullable String label, Rounds rounds, List<LocatedStep> steps) implements Step {}
 
   /// What a loop goes through.
   sealed interface Rounds {}
@@ -190,9 +195,11 @@ public sealed interface Step {
 
   /// `GET [STACKED] DIAGNOSTICS`.
   record Diagnostics(Map<List<String>, Item> items) implements Step {
-    /// All but the first are of the error that is being handled.
+    /// All but the first two are of the error that is being handled.
     public enum Item {
       ROW_COUNT,
+      PG_CONTEXT,
+      PG_EXCEPTION_CONTEXT,
       RETURNED_SQLSTATE,
       MESSAGE_TEXT,
       PG_EXCEPTION_DETAIL,

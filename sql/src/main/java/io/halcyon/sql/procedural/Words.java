@@ -16,10 +16,22 @@ final class Words {
   private final TokenList tokens;
   private final String text;
   private int at;
+  private int line = 1;
+  private int lineCountedTo;
 
   Words(String text) {
     this.text = text;
     this.tokens = Lexer.scan(text);
+  }
+
+  /// Returns the line of the next token, counted from 1.
+  int line() {
+    for (; lineCountedTo < tokens.start(at); lineCountedTo++) {
+      if (text.charAt(lineCountedTo) == '\n') {
+        line++;
+      }
+    }
+    return line;
   }
 
   boolean atEnd() {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.sql.procedural.LocatedStep;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.Scripts;
 import java.util.List;
@@ -18,7 +19,7 @@ final class BlockGrammar {
         check(steps);
         handlers.forEach(each -> check(each.steps()));
       }
-      case Step.Choice(String operand, var branches, var otherwise) -> {
+      case Step.Choice(_, String operand, var branches, var otherwise) -> {
         expression(operand);
         branches.forEach(each -> expression(each.condition()));
         branches.forEach(each -> check(each.steps()));
@@ -57,8 +58,8 @@ final class BlockGrammar {
     }
   }
 
-  private static void check(List<Step> steps) {
-    steps.forEach(BlockGrammar::check);
+  private static void check(List<LocatedStep> steps) {
+    steps.forEach(each -> check(each.step()));
   }
 
   private static void check(Step.Declared declared) {

@@ -70,11 +70,12 @@ final class BlockErrors {
             error.subject(), new SqlError.Subject(null, null, null, null, null));
     String found =
         switch (item) {
-          case ROW_COUNT -> throw new IllegalArgumentException("no error has " + item);
+          case ROW_COUNT, PG_CONTEXT -> throw new IllegalArgumentException("no error has " + item);
           case RETURNED_SQLSTATE -> error.sqlState();
           case MESSAGE_TEXT -> error.message();
           case PG_EXCEPTION_DETAIL -> error.detail();
           case PG_EXCEPTION_HINT -> error.hint();
+          case PG_EXCEPTION_CONTEXT -> error.context();
           case SCHEMA_NAME -> subject.schema();
           case PG_DATATYPE_NAME -> subject.dataType();
           case CONSTRAINT_NAME -> subject.constraint();

@@ -11,6 +11,7 @@ import io.halcyon.sql.kernel.PartFunctions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
+import io.halcyon.sql.procedural.LocatedStep;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.procedural.Step.Jump;
 import io.halcyon.sql.session.BlockQueries.Typed;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
@@ -43,6 +45,8 @@ final class BlockRunner {
   private final Variables.Single found =
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
+  // Stays at the statement that has failed; null before the first.
+  private @Nullable LocatedStep current;
 
   /// @param result null for a `DO`
   BlockRunner(BlockQueries queries, MemoryBudget memory, @Nullable FunctionResult result) {
@@ -67,7 +71,7 @@ final class BlockRunner {
     Step.Block block = BlockReader.read(code, BlockReader.Returns.NOTHING);
     try (MemoryBudget memory = host.session().engine().memory()) {
       BlockQueries queries = new BlockQueries(host, new Variables(memory, false), new HashMap<>());
-      var _ = new BlockRunner(queries, memory, null).outermost(block);
+      var _ = new BlockRunner(queries, memory, null).outermost(block, () -> "inline_code_block");
     } catch (SqlError e) {
       // Its position would be one in a text that the client has not sent.
       throw e.nowhere();
@@ -75,19 +79,34 @@ final class BlockRunner {
   }
 
   /// Returns whether it has ended with a `RETURN`.
-  boolean outermost(Step.Block block) {
+  ///
+  /// @param name of the routine, for the call stack
+  boolean outermost(Step.Block block, Supplier<String> name) {
     if (block.columnsFirst()) {
       variables.yieldToColumns();
     }
-    Jump jump =
-        variables.<@Nullable Jump>within(
-            null,
-            () -> {
-              variables.declare("found", found);
-              variables.set(found, false);
-              return block(block);
-            });
-    return jump != null;
+    session.callStack.push(() -> "PL/pgSQL function " + name.get() + " " + place());
+    try {
+      Jump jump =
+          variables.<@Nullable Jump>within(
+              null,
+              () -> {
+                variables.declare("found", found);
+                variables.set(found, false);
+                return block(block);
+              });
+      return jump != null;
+    } catch (SqlError error) {
+      throw session.callStack.attachTo(error);
+    } finally {
+      session.callStack.pop();
+    }
+  }
+
+  private String place() {
+    return current == null
+        ? "during statement block local variable initialization"
+        : current.describe();
   }
 
   private @Nullable Jump block(Step.Block block) {
@@ -107,7 +126,8 @@ final class BlockRunner {
     Jump jump;
     try {
       jump = host.<@Nullable Jump>guarded(() -> run(block.steps()));
-    } catch (SqlError error) {
+    } catch (SqlError thrown) {
+      SqlError error = session.callStack.attachTo(thrown);
       Step.Handler handler = BlockErrors.handler(block, error);
       session.rollbackTo(name);
       session.release(name);
@@ -127,11 +147,14 @@ final class BlockRunner {
         });
   }
 
-  private @Nullable Jump run(List<Step> steps) {
+  private @Nullable Jump run(List<LocatedStep> steps) {
     // Also a loop that asks nothing of the engine must end when it is cancelled.
     memory.requireGoing();
-    for (Step step : steps) {
-      Jump jump = run(step);
+    LocatedStep enclosing = current;
+    for (LocatedStep step : steps) {
+      current = step;
+      Jump jump = run(step.step());
+      current = enclosing;
       if (jump != null) {
         return jump;
       }
@@ -223,12 +246,14 @@ final class BlockRunner {
   }
 
   private Typed diagnostic(Step.Diagnostics.Item item) {
-    return item == Step.Diagnostics.Item.ROW_COUNT
-        ? new Typed(Types.INT8, rowCount)
-        : new Typed(Types.TEXT, errors.diagnostic(item));
+    return switch (item) {
+      case ROW_COUNT -> new Typed(Types.INT8, rowCount);
+      case PG_CONTEXT -> new Typed(Types.TEXT, session.callStack.describe());
+      default -> new Typed(Types.TEXT, errors.diagnostic(item));
+    };
   }
 
-  private List<Step> chosen(Step.Choice choice) {
+  private List<LocatedStep> chosen(Step.Choice choice) {
     String form = "%s";
     if (choice.operand() != null) {
       Typed operand = queries.value(choice.operand());

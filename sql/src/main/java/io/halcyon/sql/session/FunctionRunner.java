@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Bodies;
@@ -121,7 +122,7 @@ final class FunctionRunner {
     if (block == null) {
       runStatements(nothing ? null : result);
     } else {
-      boolean returned = new BlockRunner(queries, memory, result).outermost(block);
+      boolean returned = new BlockRunner(queries, memory, result).outermost(block, this::signature);
       if (function.givesParameters() && !function.returnsSet()) {
         result.addParameters();
       } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
@@ -161,19 +162,34 @@ final class FunctionRunner {
   /// @param result takes the rows of the last; null if nothing does
   private void runStatements(@Nullable FunctionResult result) {
     List<Statement> statements = queries.statements(routine.descriptor().body());
+    CallStack stack = queries.host().session().callStack;
     for (int i = 0; i < statements.size(); i++) {
-      if (result != null && i == statements.size() - 1) {
-        boolean all = routine.descriptor().returnsSet();
-        // Rows that are not returned are to have no effects, no locks and no errors.
-        Statement last =
-            !all && statements.get(i) instanceof Query query && !query.changesRows()
-                ? query.limitedByDefault(1)
-                : statements.get(i);
-        var _ = result.addAll(queries.open(last, List.of(), true), all);
-      } else {
-        var _ = queries.run(statements.get(i), List.of(), true);
+      int number = i + 1;
+      stack.push(
+          () -> "SQL function \"%s\" statement %d".formatted(routine.descriptor().name(), number));
+      try {
+        if (result != null && i == statements.size() - 1) {
+          boolean all = routine.descriptor().returnsSet();
+          // Rows that are not returned are to have no effects, no locks and no errors.
+          Statement last =
+              !all && statements.get(i) instanceof Query query && !query.changesRows()
+                  ? query.limitedByDefault(1)
+                  : statements.get(i);
+          var _ = result.addAll(queries.open(last, List.of(), true), all);
+        } else {
+          var _ = queries.run(statements.get(i), List.of(), true);
+        }
+      } catch (SqlError error) {
+        throw stack.attachTo(error);
+      } finally {
+        stack.pop();
       }
     }
+  }
+
+  private String signature() {
+    List<String> types = Lists.map(routine.signature().arguments(), SqlType::displayName);
+    return QuotedName.of(routine.descriptor().name()) + "(" + String.join(",", types) + ")";
   }
 
   private @Nullable Object fire(Firing firing) {
@@ -206,7 +222,8 @@ final class FunctionRunner {
                 ? null
                 : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
     FunctionResult result = new FunctionResult(columns, true, List.of(), queries, memory);
-    if (!new BlockRunner(queries, memory, result).outermost(Objects.requireNonNull(body.block()))) {
+    if (!new BlockRunner(queries, memory, result)
+        .outermost(Objects.requireNonNull(body.block()), this::signature)) {
       throw noReturn("trigger procedure");
     }
     return result.first();

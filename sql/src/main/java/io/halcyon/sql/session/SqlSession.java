@@ -64,6 +64,8 @@ public final class SqlSession implements AutoCloseable {
   /// The innermost function or procedure whose body is being run.
   @Nullable FunctionDescriptor runningFunction;
 
+  final CallStack callStack = new CallStack();
+
   private long transactionMicros;
   private long statementMicros;
 

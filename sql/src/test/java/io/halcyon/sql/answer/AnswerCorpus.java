@@ -67,6 +67,7 @@ public final class AnswerCorpus {
           "extensions",
           "rewrites",
           "blocks",
+          "diagnostics",
           "routines",
           "user-aggregates",
           "portals",
