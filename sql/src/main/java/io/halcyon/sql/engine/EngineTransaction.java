@@ -236,7 +236,7 @@ final class EngineTransaction implements DdlTransaction {
   /// @param written those of them that it may write to
   /// @return false if one has changed: the transaction goes by another catalog then
   /// @throws io.halcyon.sql.error.SqlError 40001, if it cannot
-  boolean claim(Collection<Integer> ids, Collection<Integer> written) {
+  boolean claim(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     List<Integer> wanted = new ArrayList<>(shared);
@@ -247,7 +247,7 @@ final class EngineTransaction implements DdlTransaction {
         || edit.changed()
         || gates.mayBeClosed()
         || callers().holdSnapshot()
-        || !storage.claim(wanted, patience())) {
+        || !storage.claim(wanted, nowait ? patience().withoutWaiting() : patience())) {
       return true;
     }
     CatalogSnapshot newest = engine.catalog();
@@ -266,7 +266,7 @@ final class EngineTransaction implements DdlTransaction {
   /// As {@link #claim}, for a table and all that its foreign keys reach.
   boolean claimToWrite(TableDescriptor table) {
     Set<Integer> reached = snapshot().reachedFrom(table.id());
-    return claim(reached, reached);
+    return claim(reached, reached, false);
   }
 
   Patience patience() {
@@ -285,6 +285,10 @@ final class EngineTransaction implements DdlTransaction {
   /// @param onlyWriters whether their readers may go on
   /// @param meanwhile is run before each try to keep them away
   void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Runnable meanwhile) {
+    keepOthersAway(ids, onlyWriters, patience(), meanwhile);
+  }
+
+  private void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Patience wait, Runnable meanwhile) {
     CatalogSnapshot seen = committed.snapshot();
     // Statements reach a partition through its ancestors, and lock only the table that they name.
     List<Integer> shared =
@@ -296,7 +300,7 @@ final class EngineTransaction implements DdlTransaction {
             .toList();
     List<Integer> wanted = onlyWriters ? writeGates(shared) : shared;
     if (!wanted.isEmpty() && !gates.hasClosed(wanted)) {
-      closeGates(wanted, storage.hasLocked(), meanwhile);
+      closeGates(wanted, storage.hasLocked(), wait, meanwhile);
     }
   }
 
@@ -319,15 +323,15 @@ final class EngineTransaction implements DdlTransaction {
   ///
   /// @param expected how long it may take; soon after that the others are let in again
   void precede(List<Integer> tables, Duration expected) {
-    closeGates(tables, true, () -> {});
+    closeGates(tables, true, patience(), () -> {});
     gates.precede(expected);
   }
 
   /// `LOCK TABLE`: a change of the schema that leaves tables as they are
   /// (docs/internals/catalog-and-ddl.md#metadata-locks). Gates can be lost or given up: then it
   /// loses to whoever has written meanwhile, or those lose who come later.
-  void lock(List<Integer> ids) {
-    keepOthersAway(ids, false, () -> {});
+  void lock(List<Integer> ids, boolean nowait) {
+    keepOthersAway(ids, false, nowait ? patience().withoutWaiting() : patience(), () -> {});
     var _ = adopt();
     changesSchema();
     long since = now();
@@ -338,11 +342,11 @@ final class EngineTransaction implements DdlTransaction {
     catalogChanged();
   }
 
-  private void closeGates(List<Integer> tables, boolean once, Runnable meanwhile) {
+  private void closeGates(List<Integer> tables, boolean once, Patience wait, Runnable meanwhile) {
     // It must not wait for itself.
     storage.catchUp();
     storage.giveUpClaims();
-    gates.room().closeGates(tables, once, patience(), meanwhile);
+    gates.room().closeGates(tables, once, wait, meanwhile);
     advance();
     if (!changing) {
       var _ = adopt();

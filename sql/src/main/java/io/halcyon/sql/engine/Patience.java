@@ -22,6 +22,11 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
     return new Patience(clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout));
   }
 
+  /// Returns that of `NOWAIT`: the first attempt that finds a table locked is the last.
+  Patience withoutWaiting() {
+    return new Patience(clock, cancelled, 1);
+  }
+
   /// Begins a wait. What is returned is to be called again and again, and throws when the wait must
   /// end: 57014 or 55P03.
   Runnable begin() {

@@ -180,10 +180,6 @@ final class Preparation {
   /// for a table's users here, too. All others are the same: they keep the table's users away.
   private PreparedStatement lock(DataStatement.Lock lock) {
     boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
-    // Who may only read never waits for a table.
-    if (lock.nowait() && (exclusive || !within.mode().readOnly())) {
-      throw SqlError.unsupported("LOCK TABLE with NOWAIT", lock.at()).withHint("Set lock_timeout.");
-    }
     for (TableRef.Relation table : lock.tables()) {
       String name = QuotedName.joined(table.name().parts());
       var _ =

@@ -309,6 +309,11 @@ record PreparedStatement(
     };
   }
 
+  /// Returns whether it fails instead of waiting for a metadata lock.
+  boolean nowait() {
+    return statement instanceof DataStatement.Lock lock && lock.nowait();
+  }
+
   boolean changesSchema() {
     return meaning instanceof OfSchema
         || meaning instanceof OfTableAs

@@ -144,7 +144,7 @@ record StatementRun(
       case PreparedStatement.OfLock(var exclusive) -> {
         if (!exclusive.isEmpty()) {
           WriteAccess.require(now.mode(), "LOCK TABLE");
-          now.lock(exclusive);
+          now.lock(exclusive, statement.nowait());
         }
         yield Outcome.of("LOCK TABLE");
       }

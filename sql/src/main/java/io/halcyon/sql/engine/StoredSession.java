@@ -256,7 +256,7 @@ final class StoredSession implements EngineSession {
       PreparedStatement statement = bound(cached, now, above);
       // What only reads, and that once, has nothing to lose.
       if ((implicit && statement.onlyReads())
-          || now.claim(statement.tables(), statement.written())) {
+          || now.claim(statement.tables(), statement.written(), statement.nowait())) {
         return statement;
       }
     }
