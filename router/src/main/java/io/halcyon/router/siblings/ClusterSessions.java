@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Sessions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -160,6 +161,15 @@ public final class ClusterSessions implements Sessions {
             info.getStatement(),
             info.getTransactionMillis(),
             info.getStatementMillis(),
-            info.getChangedMillis()));
+            info.getChangedMillis()), locks(info));
+  }
+
+  private static List<TableLock> locks(SessionInfo info) {
+    List<TableLock> locks = new ArrayList<>();
+    info.getUsesList().forEach(table -> locks.add(new TableLock(table, false, true)));
+    info.getAwaitsUseList().forEach(table -> locks.add(new TableLock(table, false, false)));
+    info.getChangesList().forEach(table -> locks.add(new TableLock(table, true, true)));
+    info.getAwaitsChangeList().forEach(table -> locks.add(new TableLock(table, true, false)));
+    return locks.stream().distinct().toList();
   }
 }

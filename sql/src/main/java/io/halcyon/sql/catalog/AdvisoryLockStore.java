@@ -1,12 +1,16 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
@@ -83,7 +87,34 @@ public final class AdvisoryLockStore {
   /// Returns who has a lock at the transaction's snapshot. If that changes before the commit, the
   /// transaction loses.
   public static List<Holder> holders(StorageTransaction transaction, int space, long number) {
-    byte[] value = transaction.getValidated(key(space, number));
+    return unexpired(transaction.getValidated(key(space, number)), transaction);
+  }
+
+  /// A lock with one of its holders.
+  ///
+  /// @param kind as for {@link #space}
+  public record Granted(int database, int kind, long number, Holder holder) {}
+
+  /// Returns all locks that are held at the transaction's snapshot.
+  public static List<Granted> granted(StorageTransaction transaction) {
+    List<Granted> all = new ArrayList<>();
+    PrefixScan.forEach(
+        transaction,
+        CatalogIndex.ADVISORY_LOCKS.key().toBytes(),
+        (key, value) -> {
+          KeyDecoder columns = new KeyDecoder(key);
+          var _ = columns.tablePrefix(CatalogIndex.ADVISORY_LOCKS.number());
+          int space = (Integer) Objects.requireNonNull(columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
+          long number = (Long) Objects.requireNonNull(columns.next(Scalar.INT8, KeyOrder.ASC_NULLS_LAST));
+          int database = space >>> 1 == 0 ? DatabaseDescriptor.FIRST_ID : space >>> 1;
+          for (Holder holder : unexpired(value, transaction)) {
+            all.add(new Granted(database, space & 1, number, holder));
+          }
+        });
+    return all;
+  }
+
+  private static List<Holder> unexpired(byte @Nullable [] value, StorageTransaction transaction) {
     List<Holder> holders = new ArrayList<>();
     ByteBuffer buffer = ByteBuffer.wrap(value == null ? new byte[0] : value);
     while (buffer.remaining() >= HOLDER_BYTES) {

@@ -3,6 +3,8 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.catalog.AdvisoryLockListing;
+import io.halcyon.sql.catalog.AdvisoryLockStore;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -48,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions ask of a session that has a catalog: sequences, locks, rights. The rest is asked
 /// of the session above. Owned by the session's thread.
-final class StoredServices extends CatalogServices implements JobListing {
+final class StoredServices extends CatalogServices implements JobListing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
 
   private final StoredEngine engine;
@@ -190,6 +192,11 @@ final class StoredServices extends CatalogServices implements JobListing {
   @Override
   public void notifyChannel(String channel, String payload) {
     notifications.tell(processId(), channel, payload);
+  }
+
+  @Override
+  public List<AdvisoryLockStore.Granted> advisoryLocks() {
+    return engine.storage().look(AdvisoryLockStore::granted);
   }
 
   @Override

@@ -56,6 +56,7 @@ public final class SystemTables implements Tables {
               PgSession.tables(),
               PgStatistics.tables(),
               PgEmpty.tables(),
+              PgLocks.tables(),
               JobRows.tables(),
               ActivityRows.tables(),
               InformationSchema.tables(),
