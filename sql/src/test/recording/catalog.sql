@@ -53,7 +53,7 @@ select c.oid, n.nspname, c.relname, c.relkind,
  where c.relkind in ('r', 'v')
    and n.nspname in ('pg_catalog', 'information_schema')
    and (c.relname !~ '^pg_stat(io)?_'
-     or c.relname ~ '^pg_stat(_(all|user)_tables|io_all_tables|_replication|_subscription|_wal_receiver)')
+     or c.relname ~ '^pg_stat(_(all|user)_(tables|indexes)|io_all_tables|_replication|_subscription|_wal_receiver)')
  group by c.oid, n.nspname, c.relname, c.relkind
  order by n.nspname, c.relname;
 \o unaccent.tsv

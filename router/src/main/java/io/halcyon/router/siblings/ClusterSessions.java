@@ -161,7 +161,8 @@ public final class ClusterSessions implements Sessions {
             info.getStatement(),
             info.getTransactionMillis(),
             info.getStatementMillis(),
-            info.getChangedMillis()), locks(info));
+            info.getChangedMillis()),
+        locks(info));
   }
 
   private static List<TableLock> locks(SessionInfo info) {

@@ -104,8 +104,10 @@ public final class AdvisoryLockStore {
         (key, value) -> {
           KeyDecoder columns = new KeyDecoder(key);
           var _ = columns.tablePrefix(CatalogIndex.ADVISORY_LOCKS.number());
-          int space = (Integer) Objects.requireNonNull(columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
-          long number = (Long) Objects.requireNonNull(columns.next(Scalar.INT8, KeyOrder.ASC_NULLS_LAST));
+          int space =
+              (Integer) Objects.requireNonNull(columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
+          long number =
+              (Long) Objects.requireNonNull(columns.next(Scalar.INT8, KeyOrder.ASC_NULLS_LAST));
           int database = space >>> 1 == 0 ? DatabaseDescriptor.FIRST_ID : space >>> 1;
           for (Holder holder : unexpired(value, transaction)) {
             all.add(new Granted(database, space & 1, number, holder));

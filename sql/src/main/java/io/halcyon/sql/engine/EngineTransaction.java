@@ -288,7 +288,8 @@ final class EngineTransaction implements DdlTransaction {
     keepOthersAway(ids, onlyWriters, patience(), meanwhile);
   }
 
-  private void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Patience wait, Runnable meanwhile) {
+  private void keepOthersAway(
+      Collection<Integer> ids, boolean onlyWriters, Patience wait, Runnable meanwhile) {
     CatalogSnapshot seen = committed.snapshot();
     // Statements reach a partition through its ancestors, and lock only the table that they name.
     List<Integer> shared =

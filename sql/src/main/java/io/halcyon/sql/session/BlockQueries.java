@@ -157,7 +157,9 @@ final class BlockQueries {
     if (!returnsRows(query)) {
       throw new SqlError(
           SqlState.INVALID_CURSOR_DEFINITION,
-          query instanceof SessionStatement.Execute ? "cannot open EXECUTE query as cursor" : "cannot open a statement that returns no rows as cursor");
+          query instanceof SessionStatement.Execute
+              ? "cannot open EXECUTE query as cursor"
+              : "cannot open a statement that returns no rows as cursor");
     }
     List<Typed> using = source.using().stream().map(this::value).toList();
     long before = variables.boundBytes();

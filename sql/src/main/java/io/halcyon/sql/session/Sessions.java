@@ -24,7 +24,8 @@ public interface Sessions {
   record Listing(List<Report> sessions, List<String> silent) {}
 
   /// @param openedMillis since 1970
-  record Report(int processId, Peer peer, long openedMillis, Activity activity, List<TableLock> locks) {}
+  record Report(
+      int processId, Peer peer, long openedMillis, Activity activity, List<TableLock> locks) {}
 
   /// A metadata lock that a session holds or waits for.
   record TableLock(int table, boolean exclusive, boolean granted) {}

@@ -15,7 +15,12 @@ final class PgLocks {
         SystemTable.of(
             "pg_catalog.pg_locks",
             (_, session, rows) -> {
-              session.services().sessions().list().sessions().forEach(each -> addTableLocks(each, rows));
+              session
+                  .services()
+                  .sessions()
+                  .list()
+                  .sessions()
+                  .forEach(each -> addTableLocks(each, rows));
               if (session.services() instanceof AdvisoryLockListing listing) {
                 listing.advisoryLocks().forEach(each -> addAdvisoryLock(each, rows));
               }

@@ -3,6 +3,7 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.role.Authority;
@@ -26,8 +27,26 @@ final class PgStatistics {
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_stats", PgStatistics::columns),
+        SystemTable.of("pg_catalog.pg_stat_all_indexes", PgStatistics::indexes),
+        SystemTable.of("pg_catalog.pg_stat_user_indexes", PgStatistics::indexes),
         SystemTable.of("pg_catalog.pg_stat_all_tables", PgStatistics::counts),
         SystemTable.of("pg_catalog.pg_stat_user_tables", PgStatistics::counts));
+  }
+
+  private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table && !table.partitioned()) {
+        for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
+          var _ =
+              rows.next()
+                  .set("relid", table.id())
+                  .set("indexrelid", index.id())
+                  .set("schemaname", catalog.schemaName(table.schema()))
+                  .set("relname", table.name())
+                  .set("indexrelname", index.name());
+        }
+      }
+    }
   }
 
   private static void counts(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
