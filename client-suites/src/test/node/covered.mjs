@@ -2,6 +2,6 @@
 import { readFileSync } from 'node:fs';
 
 export function covered(client, what) {
-  const file = new URL(`node_modules/${client}/package.json`, import.meta.url);
+  const file = `node_modules/${client}/package.json`;
   console.log(`covered: ${client} ${JSON.parse(readFileSync(file, 'utf8')).version}: ${what}`);
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs a program to its end. Stateless.
 final class Command {
-  private static final long MINUTES_MAX = 10;
+  private static final long MINUTES_MAX = 20;
 
   private Command() {}
 

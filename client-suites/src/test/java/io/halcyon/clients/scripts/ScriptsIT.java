@@ -3,13 +3,11 @@ package io.halcyon.clients.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.clients.ClusterOfSuites;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +20,6 @@ class ScriptsIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 
   private static final Path SCRIPTS = Path.of("src", "test");
-  private static final Path MODULES = Path.of("target", "node");
 
   @Test
   void psql() {
@@ -62,44 +59,28 @@ class ScriptsIT {
   @ParameterizedTest
   @ValueSource(
       strings = {"pg", "postgres", "knex", "drizzle", "sequelize", "typeorm", "graphile-worker"})
-  void node(String client) throws IOException {
-    copyScripts();
-    if (!Files.exists(MODULES.resolve("node_modules").resolve(".installed"))) {
-      List<String> install =
-          List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error");
-      Command.Result installed = Command.run(MODULES, Map.of(), install);
-      assertThat(installed.succeeded())
-          .as("npm of Node 20 or later: %s", installed.output())
-          .isTrue();
-      Files.createFile(MODULES.resolve("node_modules").resolve(".installed"));
-    }
-    run(MODULES, "node", client + ".mjs");
+  void node(String client) {
+    run(nodeProject(), "node", client + ".mjs");
   }
 
-  private static void copyScripts() throws IOException {
-    Files.createDirectories(MODULES);
-    try (Stream<Path> files = Files.list(SCRIPTS.resolve("node"))) {
-      for (Path file : files.toList()) {
-        Path copy = MODULES.resolve(String.valueOf(file.getFileName()));
-        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-      }
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"pg-boss", "drizzle-kit", "kysely", "postgraphile"})
+  void nodeApplication(String name) throws SQLException {
+    ClientDatabase.create(CLUSTER, name).run(nodeProject(), "node", name + ".mjs");
+  }
+
+  @Test
+  void postgraphile4() throws SQLException {
+    ClientDatabase.create(CLUSTER, "postgraphile4")
+        .run(nodeProject().resolve("postgraphile4"), "node", "postgraphile.mjs");
+  }
+
+  private static Path nodeProject() {
+    run(Path.of("."), "./install-node-modules.sh");
+    return Path.of("target", "node");
   }
 
   private static void run(Path directory, String... command) {
-    Map<String, String> environment =
-        Map.of(
-            "PGHOST", CLUSTER.host(),
-            "PGPORT", CLUSTER.port(),
-            "PGUSER", CLUSTER.user(),
-            "PGDATABASE", CLUSTER.database(),
-            "PYTHONDONTWRITEBYTECODE", "1");
-    Command.Result result = Command.run(directory, environment, List.of(command));
-    assertThat(result.code()).as("%s says: %s", List.of(command), result.output()).isZero();
-    result
-        .output()
-        .lines()
-        .filter(line -> line.startsWith("covered:"))
-        .forEach(System.out::println);
+    new ClientDatabase(CLUSTER, CLUSTER.database()).run(directory, command);
   }
 }

@@ -154,10 +154,14 @@ class ReadersDuringDdlIT {
     "table t, AccessShareLock, access exclusive",
     "lock table t, AccessExclusiveLock, access share"
   })
-  void aTableLockIsListedAndFailsNowait(String work, String held, String wanted) throws SQLException {
+  void aTableLockIsListedAndFailsNowait(String work, String held, String wanted)
+      throws SQLException {
     run(reader, "begin", work);
 
-    assertThat(rows(reader, "select mode from pg_locks where relation = 't'::regclass and granted and pid = pg_backend_pid()"))
+    assertThat(
+            rows(
+                reader,
+                "select mode from pg_locks where relation = 't'::regclass and granted and pid = pg_backend_pid()"))
         .containsExactly(held);
     run(ddl, "reset lock_timeout", "begin");
     failsWith("55P03", () -> run(ddl, "lock table t in " + wanted + " mode nowait"));
