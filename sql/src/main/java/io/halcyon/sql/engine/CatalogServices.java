@@ -188,13 +188,17 @@ abstract class CatalogServices implements DescribingServices {
   }
 
   @Override
-  public int updatable(long oid, SessionContext session) {
-    return Updatable.of(oid, view().snapshot(), session).commands();
+  public int updatable(long oid, boolean byTriggers, SessionContext session) {
+    return Updatable.of(oid, view().snapshot(), session).commands()
+        | (byTriggers ? Updatable.triggered(oid, view().snapshot()) : 0);
   }
 
   @Override
-  public boolean updatable(long oid, int column, SessionContext session) {
+  public boolean updatable(long oid, int column, boolean byTriggers, SessionContext session) {
     CatalogSnapshot now = view().snapshot();
+    if (byTriggers && column > 0 && Updatable.updatesAndDeletes(Updatable.triggered(oid, now))) {
+      return true;
+    }
     Updatable found = Updatable.of(oid, now, session);
     // A table's numbers have gaps where columns were dropped.
     return found.takes(

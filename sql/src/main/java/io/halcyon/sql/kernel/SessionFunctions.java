@@ -84,10 +84,13 @@ final class SessionFunctions {
     }
     table.any(
         "pg_relation_is_updatable",
-        (a, session) -> session.services().updatable((Long) of(a[0]), session));
+        (a, session) -> session.services().updatable((Long) of(a[0]), (Boolean) of(a[1]), session));
     table.any(
         "pg_column_is_updatable",
-        (a, session) -> session.services().updatable((Long) of(a[0]), (Integer) of(a[1]), session));
+        (a, session) ->
+            session
+                .services()
+                .updatable((Long) of(a[0]), (Integer) of(a[1]), (Boolean) of(a[2]), session));
     table.oneIn("pg_sleep", (Double seconds, SessionContext session) -> sleep(seconds, session));
     table.oneIn(
         "pg_sleep_for(interval)",

@@ -163,12 +163,12 @@ public interface SessionServices {
   }
 
   /// Returns which commands can change a relation, as `pg_relation_is_updatable` does.
-  default int updatable(long oid, SessionContext session) {
+  default int updatable(long oid, boolean byTriggers, SessionContext session) {
     return 0;
   }
 
   /// Returns whether a column, by its number, can be given values.
-  default boolean updatable(long oid, int column, SessionContext session) {
+  default boolean updatable(long oid, int column, boolean byTriggers, SessionContext session) {
     return false;
   }
 

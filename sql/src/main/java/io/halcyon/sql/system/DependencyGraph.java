@@ -71,6 +71,7 @@ final class DependencyGraph {
       DependencyGraph graph = new DependencyGraph(catalog);
       graph.extensions();
       graph.defaultPrivileges();
+      graph.partitionedIndexes();
       catalog.all().forEach(graph::object);
       known = List.copyOf(graph.edges);
       KNOWN.put(catalog, known);
@@ -157,6 +158,31 @@ final class DependencyGraph {
     for (SystemRow row : SystemRow.of(DEFAULT_ACL.table, catalog, SessionContext.FOR_TEXTS)) {
       add(DEFAULT_ACL.at(row.number("oid")), SCHEMA.at(row.number("defaclnamespace")), AUTOMATIC);
     }
+  }
+
+  /// A partition's index or constraint belongs primarily (`P`) to the parent's, and secondarily
+  /// (`S`) to the partition.
+  private void partitionedIndexes() {
+    List<SystemRow> children = SystemRow.of("pg_inherits", catalog, SessionContext.FOR_TEXTS);
+    for (SystemRow row : children) {
+      TableDescriptor table = SystemTexts.tableOfIndex(row.number("inhrelid"), catalog);
+      if (table != null) {
+        partitionPart(RELATION.at(row.number("inhrelid")), row.number("inhparent"), table.id());
+      }
+    }
+    if (!children.isEmpty()) {
+      for (SystemRow row : SystemRow.of(CONSTRAINT.table, catalog, SessionContext.FOR_TEXTS)) {
+        if (row.number("conparentid") != 0) {
+          partitionPart(
+              CONSTRAINT.at(row.number("oid")), row.number("conparentid"), row.number("conrelid"));
+        }
+      }
+    }
+  }
+
+  private void partitionPart(ObjectAddress part, long parent, long partition) {
+    add(part, part.kind().at(parent), "P");
+    add(part, RELATION.at(partition), "S");
   }
 
   private void relation(Relation relation) {

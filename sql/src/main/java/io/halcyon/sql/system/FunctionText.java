@@ -63,9 +63,9 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) impl
                 + declared(each)
                 + (text != null && withDefaults
                     ? " DEFAULT "
-                        + ExpressionTexts.shown(
+                        + DefaultTexts.of(
                             text,
-                            ExpressionTexts.Over.NOTHING,
+                            reader.snapshot().type(each.type()),
                             reader.searchPath(),
                             reader.snapshot())
                     : ""));

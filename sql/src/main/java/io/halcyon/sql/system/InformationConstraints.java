@@ -49,8 +49,7 @@ final class InformationConstraints {
             "information_schema.domain_constraints",
             (catalog, session, rows) ->
                 new InformationConstraints(catalog, session, rows).ofDomains()),
-        table("constraint_table_usage", InformationConstraints::usedTables),
-        table("column_domain_usage", InformationConstraints::usedDomains));
+        table("constraint_table_usage", InformationConstraints::usedTables));
   }
 
   private static SystemTable table(String name, Shown shown, OfTable ofTable) {
@@ -243,6 +242,8 @@ final class InformationConstraints {
         }
       }
     }
+    // Partitions repeat the checks of their parent.
+    rows.removeDuplicates();
   }
 
   private void ofDomains() {
@@ -256,21 +257,6 @@ final class InformationConstraints {
                   .set("domain_name", domain.name())
                   .all("NO", "is_deferrable", "initially_deferred");
         }
-      }
-    }
-  }
-
-  private void usedDomains(TableDescriptor table) {
-    for (ColumnDescriptor column : SystemTexts.visible(table)) {
-      if (catalog.find(column.domain()) instanceof DomainDescriptor domain
-          && user.owns(domain.id())) {
-        var _ =
-            rows.next()
-                .set("domain_catalog", session.database())
-                .set("domain_schema", catalog.schemaName(domain.schema()))
-                .set("domain_name", domain.name())
-                .set("column_name", column.name());
-        var _ = ofTable(table);
       }
     }
   }

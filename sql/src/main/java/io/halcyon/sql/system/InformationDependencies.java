@@ -36,7 +36,6 @@ record InformationDependencies(CatalogSnapshot catalog, SessionContext session, 
             DEFAULT_VALUE,
             RELATION,
             InformationDependencies::generatedColumn),
-        table("routine_routine_usage", FUNCTION, FUNCTION, InformationDependencies::routineRoutine),
         table(
             "routine_sequence_usage",
             FUNCTION,
@@ -127,10 +126,6 @@ record InformationDependencies(CatalogSnapshot catalog, SessionContext session, 
                   "dependent_column",
                   columnName(column.id(), Integer.parseInt(entry(expression).name())));
     }
-  }
-
-  private void routineRoutine(ObjectAddress caller, ObjectAddress called) {
-    var _ = pair("specific", caller, "routine", called);
   }
 
   private void routineSequence(ObjectAddress routine, ObjectAddress sequence) {

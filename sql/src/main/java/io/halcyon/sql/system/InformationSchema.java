@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -84,6 +85,19 @@ final class InformationSchema {
   }
 
   private static void views(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (SystemTable view : Lists.filter(SystemTables.all(), SystemTable::view)) {
+      var _ =
+          rows.next()
+              .qualified("table", session, view.relation().schema(), view.relation().name())
+              .set("check_option", "NONE")
+              .all(
+                  "NO",
+                  "is_updatable",
+                  "is_insertable_into",
+                  "is_trigger_updatable",
+                  "is_trigger_deletable",
+                  "is_trigger_insertable_into");
+    }
     Authority user = Authority.of(catalog, session);
     for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       if (descriptor instanceof ViewDescriptor view) {

@@ -1,6 +1,8 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -27,6 +29,7 @@ final class InformationTypeUsage {
     return List.of(
         projection("column_udt_usage", "columns"),
         projection("domain_udt_usage", "domains"),
+        SystemTable.of("information_schema.column_domain_usage", InformationTypeUsage::domains),
         SystemTable.of(
             "information_schema.data_type_privileges", InformationTypeUsage::descriptors),
         SystemTable.of("information_schema.element_types", InformationTypeUsage::elements));
@@ -37,6 +40,19 @@ final class InformationTypeUsage {
         "information_schema." + name,
         (catalog, session, rows) ->
             SystemRow.of(source, catalog, session).forEach(row -> rows.next().copy(row)));
+  }
+
+  private static void domains(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Authority user = Authority.of(catalog, session);
+    for (SystemRow column : SystemRow.of("columns", catalog, session)) {
+      if (column.get("domain_schema") instanceof String schema) {
+        OwnType domain =
+            catalog.ownType((int) PgServer.schemaId(schema, catalog), column.text("domain_name"));
+        if (domain != null && user.owns(domain.id())) {
+          var _ = rows.next().copy(column);
+        }
+      }
+    }
   }
 
   private static SystemRows object(

@@ -48,6 +48,7 @@ final class PgEmpty {
           "information_schema.foreign_table_options",
           "information_schema.foreign_tables",
           "information_schema.routine_column_usage",
+          "information_schema.routine_routine_usage",
           "information_schema.routine_table_usage",
           "information_schema.transforms",
           "information_schema.user_mapping_options",

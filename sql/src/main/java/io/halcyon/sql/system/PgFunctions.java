@@ -150,7 +150,8 @@ final class PgFunctions {
       if (!Shown.NAME.isFor(user, function.id())) {
         continue;
       }
-      boolean sql = function.language() == FunctionDescriptor.Language.SQL;
+      boolean aggregate = function.aggregate() != null;
+      boolean sql = !aggregate && function.language() == FunctionDescriptor.Language.SQL;
 
       var _ =
           rows.next()
@@ -158,9 +159,7 @@ final class PgFunctions {
               .all(catalog.schemaName(function.schema()), "specific_schema", "routine_schema")
               .set("specific_name", function.name() + "_" + function.id())
               .set("routine_name", function.name())
-              .set(
-                  "routine_type",
-                  function.aggregate() != null ? null : function.kind().toUpperCase(Locale.ROOT))
+              .set("routine_type", aggregate ? null : function.kind().toUpperCase(Locale.ROOT))
               .set("parameter_style", "GENERAL")
               .set("sql_data_access", "MODIFIES")
               .set("schema_level_routine", "YES")
@@ -169,7 +168,7 @@ final class PgFunctions {
               .set("dtd_identifier", function.procedure() ? null : "0")
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
-              .set("external_language", function.language().name())
+              .set("external_language", aggregate ? "INTERNAL" : function.language().name())
               .set(
                   "is_deterministic",
                   function.volatility() == Function.Volatility.IMMUTABLE ? "YES" : "NO")

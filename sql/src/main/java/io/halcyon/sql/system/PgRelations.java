@@ -90,6 +90,7 @@ final class PgRelations {
         case SequenceDescriptor sequence -> {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
           rights(rows, sequence.id(), "s", catalog, session);
+          var _ = rows.set("reltuples", 1.0);
         }
         case CompositeDescriptor type -> {
           relation(
@@ -135,6 +136,9 @@ final class PgRelations {
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
           rows.set("relam", methodOf(index))
+              .set(
+                  "reltuples",
+                  known == null || index.predicate() != null ? -1.0 : (double) (float) known.rows())
               .set("relreplident", "n")
               .set("reloptions", DatabaseRows.config(SystemTexts.parameters(index)))
               .set("relowner", catalog.owner(table.id()).id());
@@ -270,10 +274,12 @@ final class PgRelations {
           expression ? catalog.type(part.type()) : table.columnById(part.column()).sqlType();
       int modifier = expression ? -1 : table.columnById(part.column()).modifier();
       attribute(rows, index.id(), partName(table, part, taken), type, number++, modifier);
+      var _ = rows.set("attcollation", PgConstraints.collation(table, part));
     }
     for (int id : index.include()) {
       ColumnDescriptor column = table.columnById(id);
       attribute(rows, index.id(), column.name(), column.sqlType(), number++, column.modifier());
+      var _ = rows.set("attcollation", 0);
     }
   }
 

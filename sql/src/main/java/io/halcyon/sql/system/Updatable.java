@@ -3,6 +3,8 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.bind.UpdatableViews;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param columns the places of those that can be given values; null if nothing can be done
 public record Updatable(@Nullable BitSet columns) {
   // Of `pg_relation_is_updatable`.
-  private static final int UPDATE_AND_INSERT = 4 | 8;
+  private static final int UPDATE = 4;
+  private static final int INSERT = 8;
   private static final int DELETE = 16;
 
   /// Finds it out of whatever has an OID.
@@ -36,6 +39,20 @@ public record Updatable(@Nullable BitSet columns) {
 
   /// Returns it as `pg_relation_is_updatable` does.
   public int commands() {
-    return (takesValues() ? UPDATE_AND_INSERT : 0) | (columns == null ? 0 : DELETE);
+    return (takesValues() ? UPDATE | INSERT : 0) | (columns == null ? 0 : DELETE);
+  }
+
+  /// Returns the {@link #commands} for which a view has `INSTEAD OF` triggers.
+  public static int triggered(long oid, CatalogSnapshot catalog) {
+    return catalog.find((int) oid) instanceof ViewDescriptor view
+        ? (view.insteadOf(TriggerDescriptor.Event.UPDATE).isEmpty() ? 0 : UPDATE)
+            | (view.insteadOf(TriggerDescriptor.Event.INSERT).isEmpty() ? 0 : INSERT)
+            | (view.insteadOf(TriggerDescriptor.Event.DELETE).isEmpty() ? 0 : DELETE)
+        : 0;
+  }
+
+  /// Returns whether some {@link #commands} make a column count as updatable.
+  public static boolean updatesAndDeletes(int commands) {
+    return (commands & UPDATE) != 0 && (commands & DELETE) != 0;
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.search.Configuration;
@@ -182,7 +183,11 @@ final class ObjectNames {
   private static @Nullable String functionName(long oid, SessionContext session) {
 
     @Nullable Function function = SupportFunctions.orCallable((int) oid);
-    return function == null ? null : name(function, function.name(), session);
+    if (function == null) {
+      return null;
+    }
+    boolean overloaded = Functions.named(function.name()).size() > 1;
+    return name(function, (overloaded ? "pg_catalog." : "") + function.name(), session);
   }
 
   /// @param plain what it is called if it is of no extension
