@@ -13,6 +13,8 @@ import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.DiskMap;

@@ -8,6 +8,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -463,5 +464,15 @@ public final class BoundTrees {
     return value.type().equals(Types.UNKNOWN)
         ? Types.TEXT.collated(value.type().collation())
         : value.type();
+  }
+
+  /// Adds the columns that an expression looks at.
+  public static void addColumns(BoundExpression expression, Set<Integer> found) {
+    if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      found.add(column.index());
+    } else if (expression instanceof BoundExpression.Subquery subquery) {
+      OuterReferences.columns(subquery.query()).stream().forEach(found::add);
+    }
+    children(expression).forEach(child -> addColumns(child, found));
   }
 }

@@ -1,13 +1,13 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

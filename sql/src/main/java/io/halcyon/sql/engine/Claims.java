@@ -2,8 +2,8 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.TableUses;
 import java.util.Collection;
 import java.util.HashSet;

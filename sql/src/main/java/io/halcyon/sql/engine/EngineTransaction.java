@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogLevel;
@@ -20,7 +21,6 @@ import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.DdlTransaction;

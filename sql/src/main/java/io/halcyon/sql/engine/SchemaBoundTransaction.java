@@ -2,6 +2,8 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.ReadVersions;
@@ -9,8 +11,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.ChangeLog;
@@ -99,8 +101,8 @@ public final class StatisticsStore {
             transaction
                 .lock(
                     List.of(versionKey()),
-                    StorageTransaction.LockStrength.UPDATE,
-                    StorageTransaction.LockWait.WAIT)
+                    LockStrength.UPDATE,
+                    LockWait.WAIT)
                 .values()
                 .getFirst());
     // Another router may have learned of the cluster version before this one.

@@ -2,6 +2,8 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

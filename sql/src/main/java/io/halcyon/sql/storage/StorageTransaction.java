@@ -1,5 +1,7 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -287,25 +289,5 @@ public interface StorageTransaction {
     public static LockedRows uncontended(List<byte @Nullable []> values) {
       return new LockedRows(values, new boolean[values.size()], new boolean[values.size()]);
     }
-  }
-
-  /// PostgreSQL's modes of row locks, the weakest first.
-  enum LockStrength {
-    KEY_SHARE,
-    SHARE,
-    NO_KEY_UPDATE,
-    UPDATE;
-
-    /// Returns it as it is written after `FOR`.
-    public String words() {
-      return name().replace('_', ' ');
-    }
-  }
-
-  /// What to do about a lock that another one has.
-  enum LockWait {
-    WAIT,
-    NOWAIT,
-    SKIP
   }
 }

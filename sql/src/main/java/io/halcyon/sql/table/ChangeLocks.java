@@ -1,7 +1,7 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.access.TableAccess.RowLock;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -138,7 +138,7 @@ public final class ColumnMapping {
   /// @param mappedSecond where it begins afterwards
   private BoundExpression mapped(BoundExpression expression, int second, int mappedSecond) {
     Set<Integer> read = new HashSet<>();
-    StoredTables.columns(expression, read);
+    BoundTrees.addColumns(expression, read);
     // Plans of subqueries are cached by identity.
     if (!Lists.any(read, at -> at >= second || ordinal(at) != at)) {
       return expression;

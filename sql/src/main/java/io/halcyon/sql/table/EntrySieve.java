@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
@@ -32,7 +33,7 @@ final class EntrySieve {
     this.context = context;
     for (BoundExpression condition : unbounded) {
       Set<Integer> looked = new HashSet<>();
-      StoredTables.columns(condition, looked);
+      BoundTrees.addColumns(condition, looked);
       BoundExpression folded =
           StoredTables.holds(index, looked) ? Folding.fold(condition, context) : null;
       if (folded != null && new Totality(UnaryOperator.identity()).neverFails(folded)) {

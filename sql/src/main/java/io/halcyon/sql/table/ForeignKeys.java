@@ -1,6 +1,8 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -14,8 +16,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
@@ -173,7 +174,7 @@ public final class FragmentRun {
       reading.addAll(join.step().leftKeys());
       reading.addAll(join.step().residual());
     }
-    reading.forEach(each -> StoredTables.columns(each, needed));
+    reading.forEach(each -> BoundTrees.addColumns(each, needed));
     needed.removeIf(column -> column >= fragment.table().columns().size());
     return needed;
   }
@@ -183,13 +184,13 @@ public final class FragmentRun {
     Set<Integer> needed = new HashSet<>(fragment.columns());
     Ranking ranking = fragment.ranking();
     if (ranking != null) {
-      ranking.expressions().forEach(key -> StoredTables.columns(key, needed));
+      ranking.expressions().forEach(key -> BoundTrees.addColumns(key, needed));
     }
     Fragment.Groups groups = fragment.groups();
     if (groups != null) {
-      groups.keys().forEach(key -> StoredTables.columns(key, needed));
+      groups.keys().forEach(key -> BoundTrees.addColumns(key, needed));
       for (BoundExpression.Aggregate aggregate : groups.aggregates()) {
-        StoredTables.columns(aggregate, needed);
+        BoundTrees.addColumns(aggregate, needed);
       }
     }
     return needed;

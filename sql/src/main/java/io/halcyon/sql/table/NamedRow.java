@@ -35,9 +35,9 @@ final class NamedRow {
     TableDescriptor table = layout.table();
 
     Set<Integer> bound = new HashSet<>(layout.domains().keySet());
-    layout.invariantsBesideChecks().forEach(each -> StoredTables.columns(each, bound));
+    layout.invariantsBesideChecks().forEach(each -> BoundTrees.addColumns(each, bound));
     for (IndexLayout index : layout.indexes()) {
-      index.subjects().forEach(each -> StoredTables.columns(each, bound));
+      index.subjects().forEach(each -> BoundTrees.addColumns(each, bound));
       index.index().include().forEach(column -> bound.add(table.ordinal(column)));
     }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {

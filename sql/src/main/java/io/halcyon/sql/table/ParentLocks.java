@@ -1,10 +1,10 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.engine.TransactionMode.Isolation;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Page;
 import io.halcyon.sql.value.Batch;

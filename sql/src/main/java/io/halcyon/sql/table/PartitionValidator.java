@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -35,7 +36,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
             .layouts()
             .apply(ancestor.id())
             .partitionKey()
-            .forEach(part -> StoredTables.columns(mapping.toPartition(part), columns));
+            .forEach(part -> BoundTrees.addColumns(mapping.toPartition(part), columns));
       }
       if (any(
           leaf, List.copyOf(columns), rows -> !router.rejected(leaf, rows, context).isEmpty())) {

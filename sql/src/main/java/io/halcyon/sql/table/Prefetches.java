@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.engine.TransactionMode.Isolation;
@@ -7,7 +8,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.KeyLock;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

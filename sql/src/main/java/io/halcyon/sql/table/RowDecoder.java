@@ -1,12 +1,13 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.EntrySource.Page;
 import io.halcyon.sql.table.ValuesApart.Pointer;
 import io.halcyon.sql.type.Carrier;
@@ -84,7 +85,7 @@ final class RowDecoder {
     context.room().evaluating(row);
     for (int i = 0; i < conditions.size(); i++) {
       Set<Integer> looked = new HashSet<>();
-      StoredTables.columns(conditions.get(i), looked);
+      BoundTrees.addColumns(conditions.get(i), looked);
       row = compiled.get(i).filter(with(row, looked, unread, page.lock()), context);
       if (row.size() == 0) {
         return row;

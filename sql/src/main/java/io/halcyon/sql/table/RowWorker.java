@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -110,7 +111,7 @@ public final class RowWorker {
     followed.forEach(key -> ids.addAll(key.columns()));
     Set<Integer> ordinals = new TreeSet<>();
     ids.stream().filter(id -> id != 0).forEach(id -> ordinals.add(table.ordinal(id)));
-    expressions.forEach(expression -> StoredTables.columns(expression, ordinals));
+    expressions.forEach(expression -> BoundTrees.addColumns(expression, ordinals));
     return List.copyOf(ordinals);
   }
 

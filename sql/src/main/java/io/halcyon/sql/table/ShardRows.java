@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -96,7 +97,7 @@ final class ShardRows implements BatchSource {
     }
     Fragment.Groups groups = states == null || !left.isEmpty() ? null : groups(states, context);
     Set<Integer> returned = new HashSet<>(access.columns());
-    left.forEach(condition -> StoredTables.columns(condition, returned));
+    left.forEach(condition -> BoundTrees.addColumns(condition, returned));
     Fragment fragment =
         new Fragment(
             index.table(),

@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
@@ -10,7 +11,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.table.EntrySource.Page;
 import io.halcyon.sql.table.MovedRows.Move;

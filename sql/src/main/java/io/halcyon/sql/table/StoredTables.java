@@ -4,6 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.JoinAccess;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
@@ -13,7 +15,6 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Comparison;
-import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
@@ -25,8 +26,6 @@ import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
@@ -297,18 +296,8 @@ public final class StoredTables implements Tables {
   /// Returns the columns that are returned, or that conditions look at.
   static Set<Integer> needed(TableAccess access) {
     Set<Integer> needed = new HashSet<>(access.columns());
-    access.conditions().forEach(condition -> columns(condition, needed));
+    access.conditions().forEach(condition -> BoundTrees.addColumns(condition, needed));
     return needed;
-  }
-
-  /// Adds the columns that an expression looks at.
-  static void columns(BoundExpression expression, Set<Integer> found) {
-    if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
-      found.add(column.index());
-    } else if (expression instanceof BoundExpression.Subquery subquery) {
-      OuterReferences.columns(subquery.query()).stream().forEach(found::add);
-    }
-    BoundTrees.children(expression).forEach(child -> columns(child, found));
   }
 
   /// Returns whether entries of an index have all of some columns.

@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -500,7 +501,7 @@ public final class Triggers {
       return assigned.contains(column);
     }
     Set<Integer> sources = new HashSet<>(Set.of(column));
-    StoredTables.columns(
+    BoundTrees.addColumns(
         Objects.requireNonNull(changes.layout(table.id()).defaults().get(column)), sources);
     return Lists.any(sources, assigned::contains)
         || Lists.any(

@@ -128,7 +128,7 @@ final class UpdatePushdown {
     for (int i = 0; i < layout.checks().size(); i++) {
       BoundExpression check = resolved(layout.checks().get(i));
       Set<Integer> read = new HashSet<>();
-      StoredTables.columns(check, read);
+      BoundTrees.addColumns(check, read);
       boolean holds =
           layout.table().checks().get(i).validated()
               && Collections.disjoint(read, assigned)
@@ -149,7 +149,7 @@ final class UpdatePushdown {
   private boolean addReturning(BoundExpression given) {
     BoundExpression value = resolved(given);
     returning.add(value);
-    StoredTables.columns(value, returned);
+    BoundTrees.addColumns(value, returned);
     return switch (value) {
       case BoundExpression.Constant _ -> true;
       case BoundExpression.Column column -> column.index() < columns.size();

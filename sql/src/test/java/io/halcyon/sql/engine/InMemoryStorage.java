@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.access.LockStrength;
+import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
