@@ -9,8 +9,8 @@ import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogIndex;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
@@ -107,7 +107,7 @@ public final class WarmUp implements AutoCloseable {
   private void attempt() {
     try {
       run();
-      CatalogStore.warmUp();
+      DescriptorCodec.warmUp();
       commit(1);
       commit(SCRATCH_KEYS);
       log.atInfo().log("SQL is warmed up");

@@ -126,7 +126,7 @@ final class CatalogChange {
   }
 
   private static SqlError lost(String why, String name) {
-    return CatalogStore.changedMeanwhile(
+    return SchemaConflicts.changedMeanwhile(
         "Another transaction has committed first. " + why.formatted(name));
   }
 

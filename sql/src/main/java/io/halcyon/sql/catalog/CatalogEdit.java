@@ -121,7 +121,7 @@ public final class CatalogEdit {
     List<Descriptor> theirs = Difference.written(Difference.between(base, committed));
     if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
         || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
-      throw CatalogStore.changedMeanwhile();
+      throw SchemaConflicts.changedMeanwhile();
     }
     return new State(both, own.shared(), own.temporary());
   }

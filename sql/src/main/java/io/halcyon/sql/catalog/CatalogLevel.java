@@ -6,7 +6,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Collection;
@@ -59,29 +58,29 @@ public final class CatalogLevel {
 
   /// Returns whether the cluster works at the level of databases. A router may find that in the
   /// catalog before it has been told.
-  public static boolean hasDatabases(Storage storage, CatalogSnapshot committed) {
-    return storage.hasDatabases() || needsDatabases(committed);
+  public static boolean hasDatabases(ClusterLevel cluster, CatalogSnapshot committed) {
+    return cluster.hasDatabases() || needsDatabases(committed);
   }
 
   /// Requires that all routers can work with what a catalog is to become.
   ///
   /// @throws SqlError 55000
-  public static void require(Storage storage, CatalogSnapshot before, CatalogSnapshot after) {
-    if (storage.level() >= NEWEST) {
+  public static void require(ClusterLevel cluster, CatalogSnapshot before, CatalogSnapshot after) {
+    if (cluster.level() >= NEWEST) {
       return;
     }
-    if (!hasDatabases(storage, before) && needsDatabases(after)) {
+    if (!hasDatabases(cluster, before) && needsDatabases(after)) {
       throw tooLow();
     }
-    require(storage, before, Difference.written(Difference.between(before.whole(), after.whole())));
+    require(cluster, before, Difference.written(Difference.between(before.whole(), after.whole())));
   }
 
   /// Requires that they can work with some objects of a database.
   ///
   /// @throws SqlError 55000
   public static void require(
-      Storage storage, CatalogSnapshot before, Collection<Descriptor> objects) {
-    if (highest(objects) > storage.level() && highest(objects) > highest(before.whole().all())) {
+      ClusterLevel cluster, CatalogSnapshot before, Collection<Descriptor> objects) {
+    if (highest(objects) > cluster.level() && highest(objects) > highest(before.whole().all())) {
       throw tooLow();
     }
   }
@@ -89,22 +88,22 @@ public final class CatalogLevel {
   /// Requires that all routers know how checks, indexes and generated columns call functions.
   ///
   /// @throws SqlError 55000
-  public static void requireSealedCalls(Storage storage) {
-    if (storage.level() < DEFERRALS) {
+  public static void requireSealedCalls(ClusterLevel cluster) {
+    if (cluster.level() < DEFERRALS) {
       throw tooLow();
     }
   }
 
   /// Returns whether all routers know that schemas list extensions.
-  public static boolean hasExtensions(Storage storage) {
-    return storage.level() >= EXTENSIONS;
+  public static boolean hasExtensions(ClusterLevel cluster) {
+    return cluster.level() >= EXTENSIONS;
   }
 
   /// Requires that all routers can call a function that has rows among its results.
   ///
   /// @throws SqlError 55000
-  public static void requireRowResults(Storage storage) {
-    if (storage.level() < NESTED_TYPES) {
+  public static void requireRowResults(ClusterLevel cluster) {
+    if (cluster.level() < NESTED_TYPES) {
       throw tooLow();
     }
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
 final class CatalogRows {
-  private static final String MARK = CatalogStore.NEEDS_LEVEL + CatalogLevel.INCREMENTAL + " ";
+  private static final String MARK = DescriptorCodec.NEEDS_LEVEL + CatalogLevel.INCREMENTAL + " ";
   private static final byte[] ROLE_MARK = MARK.getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GRANT_MARK = (MARK + "grant ").getBytes(StandardCharsets.US_ASCII);
 
@@ -70,20 +70,20 @@ final class CatalogRows {
 
   private static byte[] format(byte[] mark, Object value) {
     try {
-      byte[] json = CatalogStore.JSON.writeValueAsBytes(value);
+      byte[] json = DescriptorCodec.JSON.writeValueAsBytes(value);
       return ByteBuffer.allocate(mark.length + json.length).put(mark).put(json).array();
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize a catalog row", e);
     }
   }
 
-  /// @throws SqlError as {@link CatalogStore#parse}
+  /// @throws SqlError as {@link DescriptorCodec#parse}
   void add(byte[] value) {
     if (Arrays.mismatch(value, GRANT_MARK) == GRANT_MARK.length) {
-      grants.add(CatalogStore.parse(value, GRANT_MARK.length, Grant.class));
+      grants.add(DescriptorCodec.parse(value, GRANT_MARK.length, Grant.class));
       return;
     }
-    Descriptor object = CatalogStore.parse(value);
+    Descriptor object = DescriptorCodec.parse(value);
     if (!(object instanceof RoleDescriptor role)) {
       bytes += value.length;
     } else if (isSplit(value)) {

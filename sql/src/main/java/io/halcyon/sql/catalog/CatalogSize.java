@@ -56,8 +56,8 @@ final class CatalogSize {
       for (Set<AclEntry> entries : role.entries().values()) {
         grants += entries.size();
       }
-      return CatalogStore.format(role.withoutObjects()).length + GRANT_BYTES * grants;
+      return DescriptorCodec.format(role.withoutObjects()).length + GRANT_BYTES * grants;
     }
-    return object == null ? 0 : CatalogStore.format(object).length;
+    return object == null ? 0 : DescriptorCodec.format(object).length;
   }
 }

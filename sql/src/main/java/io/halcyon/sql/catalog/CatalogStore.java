@@ -1,10 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.LockStrength;
 import io.halcyon.sql.access.LockWait;
@@ -13,14 +8,10 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// How the catalog is stored: rows of a table of its own, all on one shard, read and written in
@@ -33,18 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// removed (4 bytes each), unless they are many or grants have changed; `table 1 | index 3`, with
 /// the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
 public final class CatalogStore {
-
-  static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
-          .build();
-
-  /// Stands before the JSON of an object that an earlier release must not read: it would pass over
-  /// the fields that it does not know, and so take an inverted index for an ordered one when it
-  /// restores a backup.
-  static final String NEEDS_LEVEL = "needs_level_";
-
-  private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
   static final ChangeLog LOG = new ChangeLog(CatalogIndex.CATALOG_LOG);
 
@@ -138,25 +117,6 @@ public final class CatalogStore {
     return known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
   }
 
-  /// Returns what a transaction fails with under which the schema was changed.
-  public static SqlError changedMeanwhile() {
-    return new SqlError(
-        SqlState.SERIALIZATION_FAILURE,
-        "could not serialize access due to a concurrent schema change");
-  }
-
-  /// As {@link #changedMeanwhile()}, of one table.
-  public static SqlError changedMeanwhile(TableDescriptor table) {
-    return changedMeanwhile(
-        "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()));
-  }
-
-  static SqlError changedMeanwhile(String detail) {
-    return changedMeanwhile()
-        .withDetail(detail)
-        .withHint("The transaction might succeed if retried.");
-  }
-
   /// Takes ids for new objects; others who want some wait until the transaction has ended.
   ///
   /// @return the first of them
@@ -195,51 +155,5 @@ public final class CatalogStore {
   /// Returns the key under which an object is stored.
   public static byte[] objectKey(int id) {
     return CatalogRows.key(CatalogRows.rowId(id, 0));
-  }
-
-  /// Has the JSON library look at the classes of tables now, which takes a fifth of a second.
-  public static void warmUp() {
-    var _ = JSON.writerFor(TableDescriptor.class);
-    var _ = JSON.readerFor(TableDescriptor.class);
-    var _ = parse(format(SchemaDescriptor.TEMPORARY));
-  }
-
-  /// Returns an object as it is stored.
-  public static byte[] format(Descriptor descriptor) {
-    try {
-      ObjectWriter writer = JSON.writerFor(Descriptor.class);
-      int level = CatalogLevel.of(descriptor);
-      return level > 0
-          ? (NEEDS_LEVEL + level + " " + writer.writeValueAsString(descriptor))
-              .getBytes(StandardCharsets.UTF_8)
-          : writer.writeValueAsBytes(descriptor);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a descriptor that is no JSON", e);
-    }
-  }
-
-  /// Reads an object that {@link #format} wrote.
-  ///
-  /// @throws SqlError XX001 if it is damaged, 55000 if a later release has written it
-  public static Descriptor parse(byte[] stored) {
-    Matcher mark =
-        MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
-    int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "a catalog object needs cluster version %s: install a newer release"
-              .formatted(mark.group(1)));
-    }
-    return parse(stored, from, Descriptor.class);
-  }
-
-  static <T> T parse(byte[] stored, int from, Class<T> kind) {
-    try {
-      return JSON.readValue(stored, from, stored.length - from, kind);
-    } catch (IOException e) {
-      throw new SqlError(
-          SqlState.DATA_CORRUPTED, "an object of the catalog is damaged: " + e.getMessage());
-    }
   }
 }

@@ -79,7 +79,7 @@ final class CatalogWriter {
     } else {
       transaction.put(
           CatalogStore.objectKey(id),
-          split ? CatalogRows.formatSplit(change.newRole()) : CatalogStore.format(now));
+          split ? CatalogRows.formatSplit(change.newRole()) : DescriptorCodec.format(now));
     }
   }
 

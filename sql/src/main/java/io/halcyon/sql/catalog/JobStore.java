@@ -111,7 +111,7 @@ public final class JobStore {
 
   private static byte[] format(Object value) {
     try {
-      return CatalogStore.JSON.writeValueAsBytes(value);
+      return DescriptorCodec.JSON.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a job that is no JSON", e);
     }
@@ -119,7 +119,7 @@ public final class JobStore {
 
   private static <T> T parse(byte[] json, Class<T> type) {
     try {
-      return CatalogStore.JSON.readValue(json, type);
+      return DescriptorCodec.JSON.readValue(json, type);
     } catch (IOException e) {
       throw new SqlError(
           SqlState.DATA_CORRUPTED, "the record of a job is damaged: " + e.getMessage());

@@ -139,7 +139,7 @@ public final class StorageNumbers {
   public static void publish(StorageTransaction transaction, int number) {
     // The draft itself may be younger than the transaction's snapshot.
     if (transaction.getValidated(givenUp(number)) != null) {
-      throw CatalogStore.changedMeanwhile();
+      throw SchemaConflicts.changedMeanwhile();
     }
     transaction.delete(key(number, 0));
   }

@@ -1,6 +1,6 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -53,7 +53,7 @@ final class Confirmation {
 
   private void requireSame() {
     if (adopt.getAsBoolean()) {
-      throw CatalogStore.changedMeanwhile();
+      throw SchemaConflicts.changedMeanwhile();
     }
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Concerned;
 import io.halcyon.sql.catalog.ObjectIds;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
@@ -255,7 +256,7 @@ final class EngineTransaction implements DdlTransaction {
       if (!storage.isUsable(id, written.contains(id), seen, newest)) {
         advance();
         if (seen.sameTable(id, storage.latest().snapshot())) {
-          throw CatalogStore.changedMeanwhile(seen.table(id));
+          throw SchemaConflicts.changedMeanwhile(seen.table(id));
         }
         return !adopt();
       }
@@ -381,7 +382,7 @@ final class EngineTransaction implements DdlTransaction {
     }
     // A lock can be lost; what is validated cannot.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
-      throw CatalogStore.changedMeanwhile();
+      throw SchemaConflicts.changedMeanwhile();
     }
     edit.write(storage, engine.storage().level(), table -> gates.hasClosed(List.of(table)));
     return gates.room().commit(storage, notAfter);
@@ -391,7 +392,7 @@ final class EngineTransaction implements DdlTransaction {
   private void requireSnapshotOfNewestCatalog() {
     if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
         && engine.catalog().version() != committed.snapshot().version()) {
-      throw CatalogStore.changedMeanwhile()
+      throw SchemaConflicts.changedMeanwhile()
           .withHint(
               "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
                   + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
@@ -501,7 +502,7 @@ final class EngineTransaction implements DdlTransaction {
       boolean unconfirmed = storage.unconfirmed();
       storage.catchUp();
       if (unconfirmed && !goesByLatest()) {
-        throw CatalogStore.changedMeanwhile();
+        throw SchemaConflicts.changedMeanwhile();
       }
       changing = true;
     }

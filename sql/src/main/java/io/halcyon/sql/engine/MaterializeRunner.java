@@ -2,7 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
@@ -81,7 +81,7 @@ record MaterializeRunner(
     EngineTransaction beside = engine.lookWithoutLease(now.snapshot().database().id());
     try {
       if (beside.snapshot().version() != now.snapshot().version()) {
-        throw CatalogStore.changedMeanwhile();
+        throw SchemaConflicts.changedMeanwhile();
       }
       Executor executor = beside.executor(beside.tables(), budget, new PlanCache(null), null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);

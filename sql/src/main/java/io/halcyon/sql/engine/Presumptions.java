@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.PreparedStatement.OfChange;
 import io.halcyon.sql.error.SqlError;
@@ -96,6 +97,6 @@ final class Presumptions {
     // Nothing has confirmed the lease: the key's index may be gone.
     return taken == null || CatalogStore.version(snapshot) == now.snapshot().version()
         ? taken
-        : CatalogStore.changedMeanwhile();
+        : SchemaConflicts.changedMeanwhile();
   }
 }

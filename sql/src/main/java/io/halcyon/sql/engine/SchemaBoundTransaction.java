@@ -7,6 +7,7 @@ import io.halcyon.sql.access.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.ReadVersions;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
@@ -165,7 +166,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private void requireUsable(
       int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
     if (!isUsable(table, writes, before, now)) {
-      throw CatalogStore.changedMeanwhile(before.table(table));
+      throw SchemaConflicts.changedMeanwhile(before.table(table));
     }
   }
 

@@ -3,8 +3,8 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -182,7 +182,8 @@ final class TemporaryTables implements DdlTransaction.Temporary {
       known = now;
       under = null;
       over = null;
-      rows.definitionsKept(now.stream().mapToLong(each -> CatalogStore.format(each).length).sum());
+      rows.definitionsKept(
+          now.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
     }
     atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
   }

@@ -99,10 +99,7 @@ public final class StatisticsStore {
     long last =
         version(
             transaction
-                .lock(
-                    List.of(versionKey()),
-                    LockStrength.UPDATE,
-                    LockWait.WAIT)
+                .lock(List.of(versionKey()), LockStrength.UPDATE, LockWait.WAIT)
                 .values()
                 .getFirst());
     // Another router may have learned of the cluster version before this one.

@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.core.sequence.Progression;
 import io.halcyon.core.sequence.SequenceState;
+import io.halcyon.sql.catalog.ClusterLevel;
 import io.halcyon.sql.engine.TransactionMode;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Where transactions over keys come from. Thread-safe.
-public interface Storage {
+public interface Storage extends ClusterLevel {
   /// Begins a transaction; nothing is sent yet.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
@@ -65,12 +66,6 @@ public interface Storage {
 
   /// Returns whether that bound can be relied on: not while the cluster works at an older level.
   boolean boundsLoads();
-
-  /// Returns whether all routers know of databases: not while the cluster works at an older level.
-  boolean hasDatabases();
-
-  /// Returns the level of compatibility that the cluster works at (docs/adr/0028).
-  int level();
 
   /// Returns whether all know of rows with values apart, and of what came with their level.
   boolean hasValuesApart();

@@ -7,8 +7,8 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.fragment.ExpressionCodec;
 import io.halcyon.sql.function.Function;
@@ -101,7 +101,7 @@ public record Fragment(
   public byte[] toBytes() {
     ByteSink out = new ByteSink();
     out.octet(joins.isEmpty() ? VERSION : VERSION_WITH_JOINS);
-    byte[] descriptor = CatalogStore.format(table);
+    byte[] descriptor = DescriptorCodec.format(table);
     out.unsigned(descriptor.length);
     out.bytes(descriptor);
     writeOwnTypes(out);
@@ -152,7 +152,7 @@ public record Fragment(
       throw ValueCodec.corrupted("fragment");
     }
     byte[] descriptor = in.slice((int) in.unsigned()).rest();
-    if (!(CatalogStore.parse(descriptor) instanceof TableDescriptor unresolved)) {
+    if (!(DescriptorCodec.parse(descriptor) instanceof TableDescriptor unresolved)) {
       throw ValueCodec.corrupted("fragment");
     }
     Map<Integer, SqlType> own = ownTypes(in);

@@ -9,10 +9,10 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.Comparison;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
@@ -176,7 +176,7 @@ final class PartitionedScan {
     if (!(tables.router().catalog().get().find(partition.id()) instanceof TableDescriptor now)
         || now.storage() != partition.storage()
         || !now.columns().equals(partition.columns())) {
-      throw CatalogStore.changedMeanwhile(partition);
+      throw SchemaConflicts.changedMeanwhile(partition);
     }
     ColumnMapping mapping = new ColumnMapping(table, partition);
     TableAccess own = mapping.toPartition(wanted, catalog);

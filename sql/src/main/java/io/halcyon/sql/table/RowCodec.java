@@ -3,8 +3,8 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.VectorBuilder;
@@ -180,7 +180,7 @@ final class RowCodec {
       if (field.id() >= nextColumn && field.id() != RowVersions.FIELD) {
         if (field.kind() == APART) {
           // Its name depends on the row's key, which may be another by now.
-          throw CatalogStore.changedMeanwhile();
+          throw SchemaConflicts.changedMeanwhile();
         }
         written = field.copyTo(out, written);
       }

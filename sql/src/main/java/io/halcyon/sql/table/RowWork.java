@@ -3,10 +3,10 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
@@ -235,7 +235,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
       if (object != null) {
         // A table's version alone grows when a foreign key comes to refer to it, or rights change.
         digest.update(
-            CatalogStore.format(
+            DescriptorCodec.format(
                 object instanceof TableDescriptor table ? table.unversioned() : object));
       }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,13 +85,13 @@ class InvertedIndexTest {
             .filter(TableDescriptor.class::isInstance)
             .findAny()
             .orElseThrow();
-    String stored = new String(CatalogStore.format(table), StandardCharsets.UTF_8);
+    String stored = new String(DescriptorCodec.format(table), StandardCharsets.UTF_8);
 
     // As the releases before level 4 read it.
     assertThatThrownBy(() -> new ObjectMapper().readTree(stored))
         .hasMessageContaining("needs_level_");
     assertThatThrownBy(() ->
-            CatalogStore.parse(
+            DescriptorCodec.parse(
                 stored.replaceFirst("level_\\d+", "level_99").getBytes(StandardCharsets.UTF_8)))
         .hasMessageContaining("install a newer release");
   }

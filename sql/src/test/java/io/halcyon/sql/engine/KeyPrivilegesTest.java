@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
@@ -160,9 +160,9 @@ class KeyPrivilegesTest {
          "privileges":{},"owns":[]}\
         """;
     RoleDescriptor role =
-        (RoleDescriptor) CatalogStore.parse(alice.getBytes(StandardCharsets.UTF_8));
+        (RoleDescriptor) DescriptorCodec.parse(alice.getBytes(StandardCharsets.UTF_8));
     assertThat(role.keys()).isEmpty();
-    assertThat(CatalogStore.parse(CatalogStore.format(RoleDescriptor.KEY_VALUE)))
+    assertThat(DescriptorCodec.parse(DescriptorCodec.format(RoleDescriptor.KEY_VALUE)))
         .isEqualTo(RoleDescriptor.KEY_VALUE);
   }
 }
