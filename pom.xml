@@ -22,7 +22,10 @@
     <module>txn</module>
     <module>txn-wire</module>
     <module>raft-storage</module>
-    <module>sql</module>
+    <module>sql/syntax</module>
+    <module>sql/runtime</module>
+    <module>sql/planner</module>
+    <module>sql/engine</module>
     <module>node</module>
     <module>router</module>
     <module>client</module>
@@ -276,6 +279,9 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>txn</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>txn-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>sql-syntax</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>sql-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>sql-planner</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

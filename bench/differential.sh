@@ -15,7 +15,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
 port=${PGPORT:-23941}
-module=sql
+module=sql/engine
 test=DifferentialTest
 flags=()
 while [ $# -gt 0 ]; do
@@ -56,8 +56,8 @@ export JAVA_HOME
 failed=0
 mvn -q -B -Dquick -pl "$module" -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false -Dhalcyon.excludedGroups= \
   -Dhalcyon.differential.postgres="$port" "${flags[@]}" || failed=1
-if [ "$module" = sql ]; then
-  cat sql/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt
+if [ "$module" = sql/engine ]; then
+  cat sql/engine/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt
 else
   grep -h '^Tests run' testkit/target/surefire-reports/*."$test".txt
 fi

@@ -16,7 +16,7 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>txn</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>txn-wire</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>sql-runtime</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -17,7 +17,7 @@ final class SavedCatalogRows {
   private static final KeyRange CATALOG =
       new KeyRange(new byte[] {StoredKey.SQL, 0, 0, 0, 1}, new byte[] {StoredKey.SQL, 0, 0, 0, 2});
 
-  /// `table 1 | index 1` and `table 1 | index 3`, see `io.halcyon.sql.catalog.CatalogStore`.
+  /// `table 1 | index 1` and `table 1 | index 3`, see `io.halcyon.sql.catalog.store.CatalogStore`.
   private static final List<byte[]> NEEDED =
       List.of(
           new byte[] {StoredKey.SQL, 0, 0, 0, 1, 0, 1},

@@ -1,11 +1,11 @@
 package io.halcyon.bench.micro;
 
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.engine.EngineSession;
-import io.halcyon.sql.engine.Prepared;
-import io.halcyon.sql.engine.TransactionMode;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /// docs/internals/code-map.md: the direction in which modules may depend.
 class ModuleDirectionTest {
   @Test
-  void everyModuleOfTheBuildHasItsRow() {
-    assertThat(SourceTree.builtModules())
+  void everyModuleOfTheBuildHasItsRow() throws IOException {
+    assertThat(Modules.names(SourceTree.ROOT))
         .containsExactlyInAnyOrderElementsOf(SourceTree.ALLOWED.keySet())
         .endsWith("cli", "chaos-tests");
   }

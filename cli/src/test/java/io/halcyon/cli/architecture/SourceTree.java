@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The modules of this repository: which may depend on which, their classes and their sources.
@@ -31,10 +30,33 @@ final class SourceTree {
               Map.entry("txn", Set.of("core")),
               Map.entry("txn-wire", Set.of("core", "proto", "txn")),
               Map.entry("raft-storage", Set.of("core", "proto", "txn")),
-              Map.entry("sql", Set.of("core")),
+              Map.entry("sql/syntax", Set.of("core")),
+              Map.entry("sql/runtime", Set.of("core", "sql/syntax")),
+              Map.entry("sql/planner", Set.of("core", "sql/syntax", "sql/runtime")),
+              Map.entry("sql/engine", Set.of("core", "sql/syntax", "sql/runtime", "sql/planner")),
               Map.entry(
-                  "node", Set.of("core", "proto", "rpc", "txn", "txn-wire", "raft-storage", "sql")),
-              Map.entry("router", Set.of("core", "proto", "rpc", "txn", "txn-wire", "sql")),
+                  "node",
+                  Set.of(
+                      "core",
+                      "proto",
+                      "rpc",
+                      "txn",
+                      "txn-wire",
+                      "raft-storage",
+                      "sql/syntax",
+                      "sql/runtime")),
+              Map.entry(
+                  "router",
+                  Set.of(
+                      "core",
+                      "proto",
+                      "rpc",
+                      "txn",
+                      "txn-wire",
+                      "sql/syntax",
+                      "sql/runtime",
+                      "sql/planner",
+                      "sql/engine")),
               Map.entry("client", Set.of("core", "proto", "rpc")),
               Map.entry("backup", Set.of("core", "proto", "rpc")),
               Map.entry("checker", Set.of("core")),
@@ -49,7 +71,10 @@ final class SourceTree {
                       "txn",
                       "txn-wire",
                       "raft-storage",
-                      "sql",
+                      "sql/syntax",
+                      "sql/runtime",
+                      "sql/planner",
+                      "sql/engine",
                       "node",
                       "router",
                       "client",
@@ -67,7 +92,10 @@ final class SourceTree {
                       "txn",
                       "txn-wire",
                       "raft-storage",
-                      "sql",
+                      "sql/syntax",
+                      "sql/runtime",
+                      "sql/planner",
+                      "sql/engine",
                       "node",
                       "router",
                       "client",
@@ -83,7 +111,10 @@ final class SourceTree {
                       "txn",
                       "txn-wire",
                       "raft-storage",
-                      "sql",
+                      "sql/syntax",
+                      "sql/runtime",
+                      "sql/planner",
+                      "sql/engine",
                       "node",
                       "router",
                       "client",
@@ -101,7 +132,10 @@ final class SourceTree {
                       "txn",
                       "txn-wire",
                       "raft-storage",
-                      "sql",
+                      "sql/syntax",
+                      "sql/runtime",
+                      "sql/planner",
+                      "sql/engine",
                       "node",
                       "router",
                       "client",
@@ -112,7 +146,6 @@ final class SourceTree {
                       "testkit",
                       "bench"))));
 
-  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
   private static final Map<String, JavaClasses> BY_MODULE = new TreeMap<>();
   private static final Map<String, String> MODULE_OF = new HashMap<>();
 
@@ -143,15 +176,6 @@ final class SourceTree {
   }
 
   private SourceTree() {}
-
-  /// Returns the modules that the parent pom builds.
-  static List<String> builtModules() {
-    return MODULE
-        .matcher(read(ROOT.resolve("pom.xml")))
-        .results()
-        .map(found -> found.group(1))
-        .toList();
-  }
 
   /// Returns the modules whose classes are there.
   static Set<String> compiledModules() {

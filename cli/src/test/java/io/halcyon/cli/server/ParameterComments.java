@@ -1,5 +1,6 @@
 package io.halcyon.cli.server;
 
+import io.halcyon.cli.architecture.Modules;
 import io.halcyon.core.config.ConfigDocument;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,13 +57,11 @@ final class ParameterComments implements ConfigDocument.Comments {
 
   private Path source(Class<?> record) throws IOException {
     String file = "src/main/java/" + record.getName().replace('.', '/') + ".java";
-    try (var modules = Files.list(root)) {
-      return modules
-          .map(module -> module.resolve(file))
-          .filter(Files::exists)
-          .findFirst()
-          .orElseThrow(() -> new IOException("no source of " + record));
-    }
+    return Modules.names(root).stream()
+        .map(module -> root.resolve(module).resolve(file))
+        .filter(Files::exists)
+        .findFirst()
+        .orElseThrow(() -> new IOException("no source of " + record));
   }
 
   private static String sentence(String text) {

@@ -2,6 +2,7 @@ package io.halcyon.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cli.architecture.Modules;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.config.Setting;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Every setting that a message, a hint or a help text names is one that the configuration takes.
@@ -43,7 +43,7 @@ class SettingsInMessagesTest {
   void everySettingThatIsNamedExists() throws IOException {
     List<String> named = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
-    for (Path source : sources()) {
+    for (Path source : Modules.mainSources(Path.of(".."))) {
       for (String name : settingsIn(Files.readString(source))) {
         named.add(name);
         if (!exists(name)) {
@@ -71,20 +71,5 @@ class SettingsInMessagesTest {
         .map(MatchResult::group)
         .filter(LIKE_A_SETTING.asMatchPredicate())
         .toList();
-  }
-
-  private static List<Path> sources() throws IOException {
-    List<Path> sources = new ArrayList<>();
-    try (var modules = Files.newDirectoryStream(Path.of(".."))) {
-      for (Path module : modules) {
-        Path main = module.resolve("src/main/java");
-        if (Files.isDirectory(main)) {
-          try (Stream<Path> files = Files.walk(main)) {
-            files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-          }
-        }
-      }
-    }
-    return sources;
   }
 }

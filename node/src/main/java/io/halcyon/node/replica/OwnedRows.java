@@ -1,8 +1,8 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.key.KeyCodecException;
+import io.halcyon.sql.encoding.RowKeyMapping;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.table.RowKeyMapping;
 import io.halcyon.txn.participant.RowLocator;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;

@@ -1,6 +1,6 @@
 package io.halcyon.node.replica;
 
-import io.halcyon.sql.table.RowPatch;
+import io.halcyon.sql.encoding.RowPatch;
 import io.halcyon.txn.participant.Patcher;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;

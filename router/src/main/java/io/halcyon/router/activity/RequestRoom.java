@@ -5,8 +5,8 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.memory.PreparedMemory;
-import io.halcyon.sql.value.ValueLimit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

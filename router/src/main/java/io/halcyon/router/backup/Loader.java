@@ -21,7 +21,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.sql.catalog.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageNumbers;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.ArrayList;

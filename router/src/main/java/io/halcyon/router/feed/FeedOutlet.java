@@ -3,7 +3,7 @@ package io.halcyon.router.feed;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.rpc.room.Share;
-import io.halcyon.sql.session.Client.ClientGone;
+import io.halcyon.sql.context.Client.ClientGone;
 
 /// The way back to the client of one feed. Used by the feed's thread.
 public interface FeedOutlet {

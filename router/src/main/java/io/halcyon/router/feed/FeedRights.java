@@ -9,9 +9,9 @@ import io.halcyon.sql.engine.FedSchema;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.role.Authority;
-import io.halcyon.sql.role.KeyRights;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.KeyRights;
+import io.halcyon.sql.privilege.KeyUse;
 
 /// What a feed's caller may read. Thread-safe; blocks.
 record FeedRights(Access access, StoredEngine engine, Caller caller) {

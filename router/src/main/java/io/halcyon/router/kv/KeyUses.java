@@ -9,7 +9,7 @@ import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.ScanRequest;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -26,7 +26,7 @@ import io.halcyon.router.transact.BlockingTransactions.Outcome;
 import io.halcyon.router.transact.BlockingTransactions.Requester;
 import io.halcyon.router.transact.LeaseStatements;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;

@@ -20,7 +20,7 @@ import io.halcyon.router.transact.BlockingTransactions.Outcome;
 import io.halcyon.router.transact.BlockingTransactions.Requester;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

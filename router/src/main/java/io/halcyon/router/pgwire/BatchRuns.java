@@ -1,10 +1,10 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.sql.engine.Prepared;
-import io.halcyon.sql.engine.Rows;
+import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.ClientParameters;
-import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.text.BinaryFormats;
-import io.halcyon.sql.text.Encoding;
+import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.halcyon.router.pgwire;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.notify.Listener;
 import io.halcyon.sql.notify.Notification;
-import io.halcyon.sql.session.Client.ClientGone;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;

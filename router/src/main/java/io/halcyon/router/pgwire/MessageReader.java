@@ -2,7 +2,7 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.Encoding;
+import io.halcyon.sql.text.scalar.Encoding;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

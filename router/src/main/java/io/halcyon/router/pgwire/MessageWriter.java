@@ -1,7 +1,7 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.sql.session.Client.ClientGone;
-import io.halcyon.sql.text.Encoding;
+import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.text.scalar.Encoding;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;

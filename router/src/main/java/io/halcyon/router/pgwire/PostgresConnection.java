@@ -6,11 +6,11 @@ import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
+import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.Client.ClientGone;
-import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.settings.Settings;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -162,7 +162,7 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  private io.halcyon.sql.session.SessionContext noContext() {
+  private io.halcyon.sql.context.SessionContext noContext() {
     throw new IllegalStateException("no session");
   }
 

@@ -1,16 +1,16 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.engine.Prepared;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
-import io.halcyon.sql.session.Client;
-import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.UnsentRows;
+import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.text.BinaryFormats;
-import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;

@@ -10,7 +10,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.BlockingTransactions.Requester;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;

@@ -17,7 +17,7 @@ import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import java.util.function.Supplier;
 

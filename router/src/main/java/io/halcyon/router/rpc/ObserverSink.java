@@ -8,7 +8,7 @@ import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.Watched;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

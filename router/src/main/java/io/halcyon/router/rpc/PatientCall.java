@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.room.Share;
-import io.halcyon.sql.session.Client.ClientGone;
+import io.halcyon.sql.context.Client.ClientGone;
 import java.io.EOFException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

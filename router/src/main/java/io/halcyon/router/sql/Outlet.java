@@ -2,7 +2,7 @@ package io.halcyon.router.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.SqlResponse;
-import io.halcyon.sql.session.Client.ClientGone;
+import io.halcyon.sql.context.Client.ClientGone;
 
 /// The way back to the client of one session. Used by the session's thread.
 public interface Outlet {

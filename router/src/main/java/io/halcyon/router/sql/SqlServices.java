@@ -7,15 +7,15 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.siblings.ClusterSessions;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.session.Identity;
-import io.halcyon.sql.session.Oversight;
-import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
-import io.halcyon.sql.text.Calendar;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.util.Map;
 import java.util.function.IntSupplier;
 

@@ -11,7 +11,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.rpc.release.Levels;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;

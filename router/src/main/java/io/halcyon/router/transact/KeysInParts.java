@@ -1,7 +1,7 @@
 package io.halcyon.router.transact;
 
+import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

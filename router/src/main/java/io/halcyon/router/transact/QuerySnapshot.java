@@ -9,7 +9,7 @@ import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
-import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Traffic;

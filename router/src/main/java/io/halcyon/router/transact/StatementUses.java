@@ -8,7 +8,7 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.router.kv.KeyUses;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.Objects;

@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.proto.v1.TxnUndecided;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;

@@ -6,7 +6,7 @@ import io.halcyon.proto.v1.TxnFailed;
 import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.router.access.KeyGuard;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

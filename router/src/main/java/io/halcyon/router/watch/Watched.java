@@ -12,7 +12,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.Arrays;

@@ -8,7 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.role.ScramVerifier;
-import io.halcyon.sql.text.Calendar;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;

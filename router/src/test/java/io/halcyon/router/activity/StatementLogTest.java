@@ -3,8 +3,8 @@ package io.halcyon.router.activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.session.Identity;
-import io.halcyon.sql.session.Oversight;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.halcyon.proto.v1.TxnPut;
 import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.proto.v1.Write;
-import io.halcyon.sql.role.KeyUse;
+import io.halcyon.sql.privilege.KeyUse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

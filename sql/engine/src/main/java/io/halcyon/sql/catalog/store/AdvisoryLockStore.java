@@ -1,0 +1,153 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.key.KeyDecoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType.Scalar;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
+/// leader.
+///
+/// Keys: `table 1 | index 12 | space (4) | number (8)`, with who has the lock: `holder (8) |
+/// exclusive (1) | until (8)` for each. Who holds beyond its timestamp holds no more.
+///
+/// A session that has waited for long says for what: `table 1 | index 18 | process id (4)`, with
+/// `space (4) | number (8) | exclusive (1) | since (8)`. That expires unless it is said again.
+///
+/// Stateless.
+public final class AdvisoryLockStore {
+  private static final int HOLDER_BYTES = 2 * Long.BYTES + 1;
+
+  private AdvisoryLockStore() {}
+
+  /// Who has a lock.
+  ///
+  /// @param until the last timestamp for which it does
+  public record Holder(long id, boolean exclusive, long until) {
+    /// Returns a new id for a session: its process id, then random bits.
+    public static long idFor(int processId) {
+      return (long) processId << Integer.SIZE | Randomness.identity() >>> Integer.SIZE;
+    }
+
+    /// Returns the process id of its session; any number if an earlier release has written it.
+    public int processId() {
+      return (int) (id >>> Integer.SIZE);
+    }
+  }
+
+  /// What a session waits for.
+  ///
+  /// @param sinceMillis by its router's clock
+  public record Wait(int space, long number, boolean exclusive, long sinceMillis) {}
+
+  /// Returns what a session waits for; null if it has not said so.
+  public static @Nullable Wait waitOf(StorageTransaction transaction, int processId) {
+    byte[] value = transaction.get(List.of(waitKey(processId))).getFirst();
+    if (value == null) {
+      return null;
+    }
+    ByteBuffer buffer = ByteBuffer.wrap(value);
+    return new Wait(buffer.getInt(), buffer.getLong(), buffer.get() != 0, buffer.getLong());
+  }
+
+  public static void writeWait(
+      StorageTransaction transaction, int processId, Wait wait, Duration life) {
+    ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + 1);
+    buffer.putInt(wait.space()).putLong(wait.number()).put((byte) (wait.exclusive() ? 1 : 0));
+    transaction.putFor(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
+  }
+
+  public static void removeWait(StorageTransaction transaction, int processId) {
+    transaction.delete(waitKey(processId));
+  }
+
+  private static byte[] waitKey(int processId) {
+    return CatalogIndex.ADVISORY_WAITS
+        .key()
+        .appendInt4(processId, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+
+  /// Returns the space of the locks of a database: each has two of its own.
+  ///
+  /// @param kind 0 or 1
+  public static int space(int database, int kind) {
+    return database == DatabaseDescriptor.FIRST_ID ? kind : 2 * database + kind;
+  }
+
+  /// Returns who has a lock at the transaction's snapshot. If that changes before the commit, the
+  /// transaction loses.
+  public static List<Holder> holders(StorageTransaction transaction, int space, long number) {
+    return unexpired(transaction.getValidated(key(space, number)), transaction);
+  }
+
+  /// A lock with one of its holders.
+  ///
+  /// @param kind as for {@link #space}
+  public record Granted(int database, int kind, long number, Holder holder) {}
+
+  /// Returns all locks that are held at the transaction's snapshot.
+  public static List<Granted> granted(StorageTransaction transaction) {
+    List<Granted> all = new ArrayList<>();
+    PrefixScan.forEach(
+        transaction,
+        CatalogIndex.ADVISORY_LOCKS.key().toBytes(),
+        (key, value) -> {
+          KeyDecoder columns = new KeyDecoder(key);
+          var _ = columns.tablePrefix(CatalogIndex.ADVISORY_LOCKS.number());
+          int space =
+              (Integer) Objects.requireNonNull(columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
+          long number =
+              (Long) Objects.requireNonNull(columns.next(Scalar.INT8, KeyOrder.ASC_NULLS_LAST));
+          int database = space >>> 1 == 0 ? DatabaseDescriptor.FIRST_ID : space >>> 1;
+          for (Holder holder : unexpired(value, transaction)) {
+            all.add(new Granted(database, space & 1, number, holder));
+          }
+        });
+    return all;
+  }
+
+  private static List<Holder> unexpired(byte @Nullable [] value, StorageTransaction transaction) {
+    List<Holder> holders = new ArrayList<>();
+    ByteBuffer buffer = ByteBuffer.wrap(value == null ? new byte[0] : value);
+    while (buffer.remaining() >= HOLDER_BYTES) {
+      Holder holder = new Holder(buffer.getLong(), buffer.get() != 0, buffer.getLong());
+      if (holder.until() >= transaction.readTimestamp()) {
+        holders.add(holder);
+      }
+    }
+    return holders;
+  }
+
+  public static void write(
+      StorageTransaction transaction, int space, long number, List<Holder> holders) {
+    if (holders.isEmpty()) {
+      transaction.delete(key(space, number));
+      return;
+    }
+    ByteBuffer buffer = ByteBuffer.allocate(HOLDER_BYTES * holders.size());
+    for (Holder holder : holders) {
+      buffer.putLong(holder.id()).put((byte) (holder.exclusive() ? 1 : 0)).putLong(holder.until());
+    }
+    transaction.put(key(space, number), buffer.array());
+  }
+
+  private static byte[] key(int space, long number) {
+    return CatalogIndex.ADVISORY_LOCKS
+        .key()
+        .appendInt4(space, KeyOrder.ASC_NULLS_LAST)
+        .appendInt8(number, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+}

@@ -1,0 +1,174 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.ObjectName;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The difference between two versions of the catalog. Two changes of the same version are
+/// *independent* if neither touches what the other touches or depends on, and they take no name
+/// twice: then one can be put on top of the other
+/// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
+///
+/// Ownership and privileges are kept with roles, but count as part of the object: otherwise all
+/// tables of one user would conflict.
+///
+/// Only the change that has committed first is enumerated, and the other is probed. A long
+/// migration therefore pays for each concurrent commit only what that commit touches. Immutable.
+final class CatalogChange {
+  private final CatalogSnapshot before;
+  private final CatalogSnapshot after;
+  private final List<Difference> roles;
+
+  CatalogChange(CatalogSnapshot from, CatalogSnapshot to) {
+    this.before = from.whole();
+    this.after = to.whole();
+    this.roles =
+        Stream.concat(before.roles().stream(), after.roles().stream())
+            .map(Descriptor::id)
+            .distinct()
+            .map(id -> new Difference(before.find(id), after.find(id)))
+            .filter(each -> !Objects.equals(each.old(), each.now()))
+            .toList();
+  }
+
+  /// Returns a role that is changed in a way that may affect any object; null if none is.
+  private @Nullable Descriptor globalRoleChange() {
+    for (Difference change : roles) {
+      boolean local =
+          change.now() instanceof RoleDescriptor is
+              && (change.old() instanceof RoleDescriptor was
+                  ? was.withoutObjects().equals(is.withoutObjects())
+                  : is.defaults().isEmpty());
+      if (!local) {
+        return change.old() == null ? change.now() : change.old();
+      }
+    }
+    return null;
+  }
+
+  /// Returns whether an object is created, changed or dropped, or has another owner or other
+  /// privileges. A table that only has a new version is not; see {@link Concerned}.
+  private boolean touches(int id) {
+    Descriptor old = before.find(id);
+    Descriptor now = after.find(id);
+    boolean same =
+        (old instanceof TableDescriptor was && now instanceof TableDescriptor is)
+            ? was.unversioned().equals(is.unversioned())
+            : old instanceof RoleDescriptor || Objects.equals(old, now);
+    return !same
+        || Lists.any(roles, role -> !role.oldRole().grantOn(id).equals(role.newRole().grantOn(id)));
+  }
+
+  /// Returns the objects that it touches, and the tables that only have a new version.
+  private SortedSet<Integer> changedObjects() {
+    SortedSet<Integer> ids = new TreeSet<>();
+    for (Difference change : Difference.between(before, after)) {
+      if (!(change.old() instanceof RoleDescriptor)) {
+        ids.add(change.latest().id());
+      }
+    }
+    roles.forEach(role -> ids.addAll(role.oldRole().objectsDifferingIn(role.newRole())));
+    return ids;
+  }
+
+  /// Requires that this can be put on top of one that has committed.
+  ///
+  /// @param written tells the ids of all that this would store, be it changed or not
+  /// @throws SqlError 40001, with what is in the way
+  void requireIndependentOf(CatalogChange first, Predicate<Integer> written) {
+    for (CatalogChange change : List.of(first, this)) {
+      Descriptor role = change.globalRoleChange();
+      if (role != null) {
+        throw lost(
+            "One of the transactions changes role \"%s\", which may affect all objects.",
+            role.name());
+      }
+    }
+    Predicate<Integer> mine =
+        id -> touches(id) || (written.test(id) && !(before.find(id) instanceof RoleDescriptor));
+    Set<Integer> changed = first.changedObjects();
+    for (int id : changed) {
+      if (mine.test(id)) {
+        throw lost("Both change \"%s\".", nameOf(id, first));
+      }
+    }
+    List<Integer> touched = changed.stream().filter(first::touches).toList();
+    for (int id : touched) {
+      if (Lists.any(new Dependencies(before).on(id), mine)
+          || Lists.any(new Dependencies(after).on(id), mine)) {
+        throw lost("It changed \"%s\", which this transaction depends on.", nameOf(id, first));
+      }
+    }
+    for (int id : first.dependenciesOf(touched)) {
+      if (mine.test(id)) {
+        throw lost(
+            "This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
+      }
+    }
+    touched.stream()
+        .flatMap(id -> Stream.ofNullable(first.after.find(id)))
+        .flatMap(object -> ObjectName.of(object).stream())
+        .forEach(this::requireUnused);
+  }
+
+  private void requireUnused(ObjectName name) {
+    if (Lists.any(after.holders(name), holder -> touches(holder.id()))) {
+      throw lost("Both transactions use the name \"%s\".", name.name());
+    }
+  }
+
+  private static SqlError lost(String why, String name) {
+    return SchemaConflicts.changedMeanwhile(
+        "Another transaction has committed first. " + why.formatted(name));
+  }
+
+  private String nameOf(int id, CatalogChange other) {
+    return Stream.of(before, after, other.after)
+        .flatMap(catalog -> Stream.ofNullable(catalog.find(id)))
+        .map(Descriptor::name)
+        .findFirst()
+        .orElse("object " + id);
+  }
+
+  private Set<Integer> dependenciesOf(List<Integer> ids) {
+    Set<Integer> all = new TreeSet<>(new Dependencies(before).of(ids));
+    all.addAll(new Dependencies(after).of(ids));
+    return all;
+  }
+
+  /// Returns the result of an independent change with this committed one applied as well.
+  CatalogSnapshot appliedTo(CatalogSnapshot other) {
+    List<Descriptor> written = new ArrayList<>();
+    List<Integer> removed = new ArrayList<>();
+    for (Difference change : Difference.between(before, after)) {
+      if (change.now() == null) {
+        removed.add(change.latest().id());
+      } else if (other.find(change.latest().id()) instanceof RoleDescriptor role) {
+        RoleDescriptor merged = role;
+        for (int object : change.oldRole().objectsDifferingIn(change.newRole())) {
+          merged = merged.with(change.newRole().grantOn(object));
+        }
+        written.add(merged);
+      } else {
+        written.add(change.latest());
+      }
+    }
+    return other.at(after.version(), after.storedBytes, written, removed);
+  }
+}

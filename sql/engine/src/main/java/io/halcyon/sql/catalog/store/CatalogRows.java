@@ -1,0 +1,128 @@
+package io.halcyon.sql.catalog.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Assembles objects from the catalog's rows. A row is an object or, from {@link
+/// CatalogLevel#INCREMENTAL} on, one {@link Grant} of a role. The row of such a role carries that
+/// level's mark; any other role has its grants inline.
+///
+/// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
+/// role's followed by the object id. Not thread-safe.
+final class CatalogRows {
+  private static final String MARK = DescriptorCodec.NEEDS_LEVEL + CatalogLevel.INCREMENTAL + " ";
+  private static final byte[] ROLE_MARK = MARK.getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] GRANT_MARK = (MARK + "grant ").getBytes(StandardCharsets.US_ASCII);
+
+  private final @Nullable CatalogSnapshot known;
+  private final Map<Integer, Descriptor> objects = new TreeMap<>();
+  private final Set<Integer> splitRoles = new HashSet<>();
+  private final List<Grant> grants = new ArrayList<>();
+  private long bytes;
+
+  /// @param known supplies the grants whose rows are not added; null if all rows are
+  CatalogRows(@Nullable CatalogSnapshot known) {
+    this.known = known;
+  }
+
+  static long rowId(int id, int grantedObject) {
+    return ((long) id << Integer.SIZE) | Integer.toUnsignedLong(grantedObject);
+  }
+
+  static int objectId(long row) {
+    return (int) (row >>> Integer.SIZE);
+  }
+
+  static boolean isGrant(long row) {
+    return (int) row != 0;
+  }
+
+  static byte[] key(long row) {
+    KeyEncoder key = CatalogIndex.OBJECTS.key().appendInt4(objectId(row), KeyOrder.ASC_NULLS_LAST);
+    return (isGrant(row) ? key.appendInt4((int) row, KeyOrder.ASC_NULLS_LAST) : key)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+
+  /// Returns whether a stored role has its grants in rows of their own.
+  static boolean isSplit(byte @Nullable [] role) {
+    return role != null && Arrays.mismatch(role, ROLE_MARK) == ROLE_MARK.length;
+  }
+
+  static byte[] formatSplit(RoleDescriptor role) {
+    return format(ROLE_MARK, role.withoutObjects());
+  }
+
+  static byte[] format(Grant grant) {
+    return format(GRANT_MARK, grant);
+  }
+
+  private static byte[] format(byte[] mark, Object value) {
+    try {
+      byte[] json = DescriptorCodec.JSON.writeValueAsBytes(value);
+      return ByteBuffer.allocate(mark.length + json.length).put(mark).put(json).array();
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot serialize a catalog row", e);
+    }
+  }
+
+  /// @throws SqlError as {@link DescriptorCodec#parse}
+  void add(byte[] value) {
+    if (Arrays.mismatch(value, GRANT_MARK) == GRANT_MARK.length) {
+      grants.add(DescriptorCodec.parse(value, GRANT_MARK.length, Grant.class));
+      return;
+    }
+    Descriptor object = DescriptorCodec.parse(value);
+    if (!(object instanceof RoleDescriptor role)) {
+      bytes += value.length;
+    } else if (isSplit(value)) {
+      splitRoles.add(role.id());
+      if (known != null && known.find(role.id()) instanceof RoleDescriptor old) {
+        object = role.withObjectsOf(old);
+      }
+    }
+    objects.put(object.id(), object);
+  }
+
+  void addAbsentGrant(long row) {
+    grants.add(Grant.none(objectId(row), (int) row));
+  }
+
+  /// Returns the objects, by id.
+  List<Descriptor> objects() {
+    for (Grant grant : grants) {
+      if (splitRoles.contains(grant.role())
+          && objects.get(grant.role()) instanceof RoleDescriptor role) {
+        objects.put(role.id(), role.with(grant));
+      }
+    }
+    grants.clear();
+    return List.copyOf(objects.values());
+  }
+
+  /// Returns what the objects count for in {@link CatalogSize}.
+  long bytes() {
+    return bytes
+        + objects().stream()
+            .filter(RoleDescriptor.class::isInstance)
+            .mapToLong(CatalogSize::of)
+            .sum();
+  }
+}

@@ -1,0 +1,70 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Bounds the catalog as one transaction changes it. Each router keeps all of it, some versions at
+/// a time: one that did not fit would end them all, again at each start. Not thread-safe.
+final class CatalogSize {
+  private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
+
+  /// What a role's ownership of an object, or its privileges on one, count for.
+  private static final int GRANT_BYTES = 16;
+
+  private CatalogSnapshot measured;
+  private long total;
+  private long temporary;
+
+  /// @param base a committed version, with the session's temporary tables
+  CatalogSize(CatalogSnapshot base) {
+    measured = base.whole();
+    temporary = base.temporary().stream().mapToLong(CatalogSize::of).sum();
+    total = base.storedBytes + temporary;
+  }
+
+  /// Requires that it is not too large, or no larger than it was: what is too large can be dropped.
+  ///
+  /// @param base a committed version, with the session's temporary tables
+  /// @return how many bytes of it are temporary tables
+  /// @throws SqlError 54000
+  long require(CatalogSnapshot base, CatalogSnapshot now) {
+    for (Difference change : Difference.between(measured, now.whole())) {
+      long more = of(change.now()) - of(change.old());
+      total += more;
+      temporary += SchemaDescriptor.isTemporary(change.latest()) ? more : 0;
+    }
+    measured = now.whole();
+    if (total > BYTES_MAX && total > new CatalogSize(base).total) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large")
+          .withDetail(
+              "The definitions of all objects would take %d bytes; the limit is %d."
+                  .formatted(total, BYTES_MAX))
+          .withHint(
+              "Drop unused objects, or increase the heap of all routers: the catalog may use "
+                  + "one sixteenth of it.");
+    }
+    return temporary;
+  }
+
+  /// Returns how many bytes an object counts for.
+  static long of(@Nullable Descriptor object) {
+    if (object instanceof RoleDescriptor role) {
+      long grants = (long) role.owns().size() + role.privileges().size() + role.forgone().size();
+      for (Set<AclEntry> entries : role.entries().values()) {
+        grants += entries.size();
+      }
+      return DescriptorCodec.format(role.withoutObjects()).length + GRANT_BYTES * grants;
+    }
+    return object == null ? 0 : DescriptorCodec.format(object).length;
+  }
+}

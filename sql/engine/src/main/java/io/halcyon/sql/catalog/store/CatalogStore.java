@@ -1,0 +1,163 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// How the catalog is stored: rows of a table of its own, all on one shard, read and written in
+/// ordinary transactions. So a change of the schema commits, or does not, together with the data
+/// that is written beside it.
+///
+/// Keys: `table 1 | index 1 | id`, with the object as JSON (see {@link CatalogRows}); `table 1 |
+/// index 2`, with the version (8 bytes), which every change locks and writes when it commits, so
+/// that two cannot pass each other, and behind it the ids that the last change has written or
+/// removed (4 bytes each), unless they are many or grants have changed; `table 1 | index 3`, with
+/// the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
+public final class CatalogStore {
+
+  static final ChangeLog LOG = new ChangeLog(CatalogIndex.CATALOG_LOG);
+
+  private static final int PAGE = 500;
+
+  private CatalogStore() {}
+
+  /// Reads the version that a transaction sees; 0 before the first change. The transaction commits
+  /// only if that is still the version then.
+  public static long version(StorageTransaction transaction) {
+    return version(transaction.getValidated(versionKey()));
+  }
+
+  /// As {@link #version}, but the transaction may commit though it changes.
+  public static long peekVersion(StorageTransaction transaction) {
+    return version(transaction.peek(List.of(versionKey())).getFirst());
+  }
+
+  /// Waits for the turn of a transaction to commit a change, and returns the last version.
+  public static long lockVersion(StorageTransaction transaction) {
+    return version(locked(transaction, versionKey()));
+  }
+
+  private static long version(byte @Nullable [] value) {
+    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  /// Reads the whole catalog as a transaction sees it.
+  public static CatalogSnapshot load(StorageTransaction transaction) {
+    long version = version(transaction);
+    CatalogRows rows = new CatalogRows(null);
+    PrefixScan.forEach(
+        transaction, CatalogIndex.OBJECTS.key().toBytes(), (_, value) -> rows.add(value));
+    return new CatalogSnapshot(version, rows.objects(), rows.bytes());
+  }
+
+  /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Only the rows
+  /// that differ from a known version are read, if the log still tells which they are.
+  ///
+  /// @param known the whole of any committed version, older or newer
+  public static CatalogSnapshot load(
+      Storage storage, StorageTransaction transaction, CatalogSnapshot known) {
+    byte[] value = transaction.getValidated(versionKey());
+    long version = version(value);
+    if (version == known.version()) {
+      return known;
+    }
+    SortedSet<Long> changed;
+    if (version == known.version() + 1 && value != null && value.length > Long.BYTES) {
+      changed = new TreeSet<>();
+      for (int at = Long.BYTES; at < value.length; at += Integer.BYTES) {
+        changed.add(CatalogRows.rowId(ByteBuffer.wrap(value).getInt(at), 0));
+      }
+    } else if (known.version() == 0 || storage.level() < CatalogLevel.INCREMENTAL) {
+      changed = null;
+    } else if (version > known.version()) {
+      changed = LOG.between(transaction, known.version(), version);
+    } else {
+      changed =
+          storage.<@Nullable SortedSet<Long>>look(
+              now -> LOG.between(now, version, known.version()));
+    }
+    return changed == null ? load(transaction) : refresh(transaction, known, version, changed);
+  }
+
+  private static CatalogSnapshot refresh(
+      StorageTransaction transaction,
+      CatalogSnapshot known,
+      long version,
+      SortedSet<Long> changed) {
+    // The first database says whether its schema `public` exists without being stored.
+    if (changed.contains(CatalogRows.rowId(DatabaseDescriptor.FIRST_ID, 0))) {
+      changed.add(CatalogRows.rowId(SchemaDescriptor.PUBLIC.id(), 0));
+    }
+    CatalogRows rows = new CatalogRows(known);
+    List<Long> all = List.copyOf(changed);
+    for (int from = 0; from < all.size(); from += PAGE) {
+      List<Long> page = all.subList(from, Math.min(all.size(), from + PAGE));
+      List<byte @Nullable []> values = transaction.peek(Lists.map(page, CatalogRows::key));
+      for (int i = 0; i < page.size(); i++) {
+        byte[] value = values.get(i);
+        if (value != null) {
+          rows.add(value);
+        } else if (CatalogRows.isGrant(page.get(i))) {
+          rows.addAbsentGrant(page.get(i));
+        }
+      }
+    }
+    List<Integer> ids = all.stream().map(CatalogRows::objectId).distinct().toList();
+    long replaced = ids.stream().mapToLong(id -> CatalogSize.of(known.find(id))).sum();
+    return known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
+  }
+
+  /// Takes ids for new objects; others who want some wait until the transaction has ended.
+  ///
+  /// @return the first of them
+  /// @throws SqlError 54000 if they are used up: greater numbers are those of drafts
+  public static int takeIds(StorageTransaction transaction, int count) {
+    int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
+    if (StorageNumbers.isDraft(first + count - 1)) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "object IDs are exhausted")
+          .withHint("Move the database to a new cluster with pg_dump.");
+    }
+    return first;
+  }
+
+  /// Takes numbers of a counter, and returns the first of them.
+  static int count(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
+    byte[] value = locked(transaction, single(counter));
+    int first = value == null ? start : ByteBuffer.wrap(value).getInt();
+    byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();
+    transaction.put(single(counter), next);
+    return first;
+  }
+
+  private static byte @Nullable [] locked(StorageTransaction transaction, byte[] key) {
+    return transaction.lock(List.of(key), LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
+  }
+
+  /// Returns the key that every change of the catalog writes, and nothing else does.
+  public static byte[] versionKey() {
+    return single(CatalogIndex.VERSION);
+  }
+
+  private static byte[] single(CatalogIndex index) {
+    return index.key().distributedBy(0, 0).toBytes();
+  }
+
+  /// Returns the key under which an object is stored.
+  public static byte[] objectKey(int id) {
+    return CatalogRows.key(CatalogRows.rowId(id, 0));
+  }
+}

@@ -1,0 +1,131 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+
+/// Writes one change of the catalog: its rows, its log entry and the next version. Not thread-safe.
+final class CatalogWriter {
+  /// Transactions without a lease read the version, and these ids with it.
+  private static final int INLINE_IDS_MAX = 64;
+
+  private final StorageTransaction transaction;
+  private final boolean incremental;
+  private final SortedSet<Long> changedRows = new TreeSet<>();
+
+  /// @param level the cluster version
+  CatalogWriter(StorageTransaction transaction, int level) {
+    this.transaction = transaction;
+    this.incremental = level >= CatalogLevel.INCREMENTAL;
+  }
+
+  /// Each table that the change concerns is written as its next version, even if it is otherwise
+  /// the same: commits validate only their tables' keys (docs/adr/0048).
+  ///
+  /// @param before the whole catalog, at the version that the transaction has read
+  /// @param ids of the objects to write, or to remove if `after` lacks them
+  /// @param locked tells the tables that were locked against readers, whatever has become of them
+  void write(
+      CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids, IntPredicate locked) {
+    Map<Integer, Difference> changes = new TreeMap<>();
+    ids.forEach(id -> changes.put(id, new Difference(before.find(id), after.find(id))));
+    Set<Integer> forReaders = Concerned.forReaders(before, after);
+    for (int id : Concerned.tables(before, after)) {
+      if (forReaders.contains(id) || locked.test(id)) {
+        ReadVersions.write(transaction, id, before.version() + 1, after.find(id) == null);
+      }
+      if (after.find(id) instanceof TableDescriptor table
+          && table.version() == before.table(id).version()) {
+        changes.put(id, new Difference(before.find(id), table.next()));
+      }
+    }
+    // A restore can bring a built-in object back.
+    List<Integer> dropped =
+        Lists.filter(ids, id -> id >= CatalogSnapshot.FIRST_USER_ID && after.find(id) == null);
+    for (RoleDescriptor role : after.roles()) {
+      RoleDescriptor pruned = withoutGrantsOn(dropped, role);
+      if (!pruned.equals(role)) {
+        changes.put(role.id(), new Difference(before.find(role.id()), pruned));
+      }
+    }
+    changes.forEach(this::writeObject);
+    writeVersion(before.version() + 1);
+  }
+
+  private static RoleDescriptor withoutGrantsOn(List<Integer> objects, RoleDescriptor role) {
+    RoleDescriptor left = role;
+    for (int object : objects) {
+      Grant none = Grant.none(role.id(), object);
+      left = role.grantOn(object).equals(none) ? left : left.with(none);
+    }
+    return left;
+  }
+
+  private void writeObject(int id, Difference change) {
+    changedRows.add(CatalogRows.rowId(id, 0));
+    boolean split =
+        change.versions().anyMatch(RoleDescriptor.class::isInstance) && writeGrants(change);
+    Descriptor now = change.now();
+    if (now == null) {
+      transaction.delete(CatalogStore.objectKey(id));
+    } else {
+      transaction.put(
+          CatalogStore.objectKey(id),
+          split ? CatalogRows.formatSplit(change.newRole()) : DescriptorCodec.format(now));
+    }
+  }
+
+  /// Returns false if the role keeps its grants inline.
+  private boolean writeGrants(Difference change) {
+    RoleDescriptor role = change.newRole();
+    // Another router may have learned of the cluster version before this one.
+    boolean wasSplit =
+        change.old() != null
+            && CatalogRows.isSplit(
+                transaction.peek(List.of(CatalogStore.objectKey(role.id()))).getFirst());
+    if (!wasSplit && !incremental) {
+      return false;
+    }
+    List<Integer> changed = change.oldRole().objectsDifferingIn(role);
+    changed.forEach(object -> changedRows.add(CatalogRows.rowId(role.id(), object)));
+    for (int object : wasSplit ? changed : role.withoutObjects().objectsDifferingIn(role)) {
+      byte[] key = CatalogRows.key(CatalogRows.rowId(role.id(), object));
+      Grant grant = role.grantOn(object);
+      if (grant.equals(Grant.none(role.id(), object))) {
+        transaction.delete(key);
+      } else {
+        transaction.put(key, CatalogRows.format(grant));
+      }
+    }
+    return true;
+  }
+
+  private void writeVersion(long version) {
+    if (incremental) {
+      CatalogStore.LOG.append(transaction, version, changedRows);
+    }
+    boolean inline =
+        changedRows.size() <= INLINE_IDS_MAX && !Lists.any(changedRows, CatalogRows::isGrant);
+    Set<Long> listed = inline ? changedRows : Set.of();
+    ByteBuffer value =
+        ByteBuffer.allocate(Long.BYTES + Integer.BYTES * listed.size()).putLong(version);
+    listed.forEach(row -> value.putInt(CatalogRows.objectId(row)));
+    transaction.put(CatalogStore.versionKey(), value.array());
+  }
+}

@@ -1,0 +1,198 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PartitionTrees;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Which tables a change of the catalog concerns: a transaction that has used one of them by the
+/// catalog before must not commit after it. Judged by the result, whatever statements made it.
+/// Stateless.
+public final class Concerned {
+  private Concerned() {}
+
+  /// Returns their ids. Tables that are new or temporary are nobody's concern.
+  public static SortedSet<Integer> tables(CatalogSnapshot from, CatalogSnapshot to) {
+    return tables(from, to, _ -> true);
+  }
+
+  /// Returns those that concern even a transaction that has only read them.
+  public static SortedSet<Integer> forReaders(CatalogSnapshot from, CatalogSnapshot to) {
+    return tables(from, to, change -> !ReadVersions.readsAlike(change.old(), change.now()));
+  }
+
+  private static SortedSet<Integer> tables(
+      CatalogSnapshot from, CatalogSnapshot to, Predicate<Difference> counts) {
+    CatalogSnapshot before = from.whole();
+    CatalogSnapshot after = to.whole();
+    SortedSet<Integer> ids = new TreeSet<>();
+    for (Difference change : Lists.filter(Difference.between(before, after), counts)) {
+      if (change.latest() instanceof TableDescriptor table) {
+        ids.add(table.id());
+        for (int referenced : parents(change)) {
+          if (before.find(referenced) instanceof TableDescriptor known) {
+            before.partitions().subtree(known).forEach(each -> ids.add(each.id()));
+          }
+        }
+        relatives(change, before, after).forEach(each -> ids.add(each.id()));
+      } else if (change.old() instanceof OwnType type) {
+        before.having(type).forEach(table -> ids.add(table.id()));
+      } else if (change.old() instanceof RoleDescriptor role) {
+        ids.addAll(lost(role, change.now(), after));
+      }
+    }
+    ids.removeIf(id -> !(before.find(id) instanceof TableDescriptor table) || table.temporary());
+    return ids;
+  }
+
+  /// Returns a partition's ancestors, whose statements use it without naming it. If it has been
+  /// attached, also the tables whose partition constraints are narrower now.
+  private static List<TableDescriptor> relatives(
+      Difference change, CatalogSnapshot before, CatalogSnapshot after) {
+    List<TableDescriptor> found = new ArrayList<>();
+    if (change.old() instanceof TableDescriptor was) {
+      found.addAll(before.partitions().ancestors(was));
+    }
+    if (change.now() instanceof TableDescriptor is && is.partition() != null) {
+      PartitionTrees trees = after.partitions();
+      found.addAll(trees.ancestors(is));
+      boolean stays =
+          change.old() instanceof TableDescriptor was
+              && was.partition() != null
+              && was.parent() == is.parent()
+              && was.partition().bound().equals(is.partition().bound());
+      if (!stays) {
+        found.addAll(trees.descendants(is));
+        Stream.ofNullable(trees.scheme(after.table(is.parent())).defaultPartition())
+            .map(trees::subtree)
+            .forEach(found::addAll);
+      }
+    }
+    return found;
+  }
+
+  /// Returns the tables to which a table has other foreign keys now: deleting rows needs them all.
+  private static List<Integer> parents(Difference change) {
+    return change
+        .versions()
+        .flatMap(child -> ((TableDescriptor) child).foreignKeys().stream())
+        .map(ForeignKeyDescriptor::table)
+        .filter(parent -> !keysTo(parent, change.old()).equals(keysTo(parent, change.now())))
+        .toList();
+  }
+
+  private static List<ForeignKeyDescriptor> keysTo(int parent, @Nullable Descriptor child) {
+    return child instanceof TableDescriptor table
+        ? Lists.filter(table.foreignKeys(), key -> key.table() == parent)
+        : List.of();
+  }
+
+  /// Returns objects with which a role may do less than before; all of them unless that is known.
+  private static List<Integer> lost(
+      RoleDescriptor old, @Nullable Descriptor changed, CatalogSnapshot after) {
+    if (!(changed instanceof RoleDescriptor now)
+        || !now.attributes().containsAll(old.attributes())
+        || now.is(RoleDescriptor.Attribute.NO_INHERIT)
+            != old.is(RoleDescriptor.Attribute.NO_INHERIT)
+        || !now.memberOf().containsAll(old.memberOf())) {
+      return ids(after);
+    }
+    List<Integer> lost =
+        Lists.filter(
+            old.objectsDifferingIn(now),
+            object -> !now.grantOn(object).includes(old.grantOn(object)));
+    List<Integer> reached = new ArrayList<>();
+    Set<Integer> databases = new HashSet<>();
+    for (int id : lost) {
+      switch (after.find(id)) {
+        case null -> {
+          // It is gone.
+        }
+        case TableDescriptor _, DatabaseDescriptor _ -> reached.add(id);
+        case ViewDescriptor view -> {
+          List<Descriptor> sources = sources(view, after);
+          sources.forEach(source -> reached.add(source.id()));
+          if (!keepsAccess(now, id, after)
+              && !sources.stream().allMatch(source -> usesOnlyRelations(source, after))) {
+            databases.add(after.databaseOf(view));
+          }
+        }
+        // What these do depends on their owner.
+        case FunctionDescriptor function when function.definer() || function.overloads() ->
+            databases.add(after.databaseOf(function));
+        // A statement on any table may use a schema, sequence, type or function.
+        case Descriptor other -> {
+          if (!keepsAccess(now, id, after)) {
+            databases.add(after.databaseOf(other));
+          }
+        }
+      }
+    }
+    databases.forEach(database -> reached.addAll(ids(after.in(database))));
+    return reached;
+  }
+
+  /// Returns whether a role and its members may do everything with an object without a grant of
+  /// their own, as after `OWNER TO` in a dump.
+  private static boolean keepsAccess(RoleDescriptor role, int object, CatalogSnapshot catalog) {
+    if (role.is(RoleDescriptor.Attribute.SUPERUSER)) {
+      return !Lists.any(catalog.roles(), member -> member.memberOf().contains(role.id()));
+    }
+    RoleDescriptor owner = catalog.owner(object);
+    return role.memberOf().contains(owner.id())
+        && !role.is(RoleDescriptor.Attribute.NO_INHERIT)
+        && owner.owns().contains(object)
+        && owner.forgoneOn(object).isEmpty();
+  }
+
+  /// Returns a view and the relations that it reads, directly or through other views.
+  private static List<Descriptor> sources(ViewDescriptor view, CatalogSnapshot catalog) {
+    List<Descriptor> found = new ArrayList<>(List.of(view));
+    Set<Integer> seen = new HashSet<>(Set.of(view.id()));
+    for (int i = 0; i < found.size(); i++) {
+      if (found.get(i) instanceof ViewDescriptor each) {
+        each.uses().stream()
+            .filter(seen::add)
+            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  /// Returns whether a relation is a table, or a view that has no effect but on the relations it
+  /// names.
+  private static boolean usesOnlyRelations(Descriptor relation, CatalogSnapshot catalog) {
+    return relation instanceof TableDescriptor
+        || (relation instanceof ViewDescriptor view
+            && !view.uses().isEmpty()
+            && view.triggers().isEmpty()
+            && catalog
+                .in(catalog.databaseOf(view))
+                .routines()
+                .calledIn(Dependencies.texts(view))
+                .isEmpty());
+  }
+
+  private static List<Integer> ids(CatalogSnapshot catalog) {
+    return catalog.all().stream().map(Descriptor::id).toList();
+  }
+}

@@ -1,0 +1,129 @@
+package io.halcyon.sql.catalog.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.halcyon.core.key.KeyDecoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType.Scalar;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// How jobs are stored: beside the catalog, on its shard.
+///
+/// Keys: `table 1 | index 13 | id (4)`, with the {@link Job} as JSON; `table 1 | index 14 | id
+/// (4)`, with its {@link JobRun}, which is apart because the job's last transaction must not lose
+/// to the renewals of its lease; `table 1 | index 15`, with the last id (4). Stateless.
+public final class JobStore {
+  /// For so long a job that has ended can be looked at.
+  private static final Duration KEPT = Duration.ofDays(7);
+
+  private JobStore() {}
+
+  /// Takes the id of a new job.
+  public static int takeId(StorageTransaction transaction) {
+    // What is stored is the last one.
+    return CatalogStore.count(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
+  }
+
+  /// Returns a job; null if there is none, or it has ended long ago.
+  public static @Nullable Job job(StorageTransaction transaction, int id) {
+    byte[] value = transaction.getValidated(key(CatalogIndex.JOBS, id));
+    return value == null ? null : parse(value, Job.class);
+  }
+
+  /// Returns how far a job is; null if that is not kept any more.
+  public static @Nullable JobRun run(StorageTransaction transaction, int id) {
+    byte[] value = transaction.getValidated(key(CatalogIndex.JOB_RUNS, id));
+    return value == null ? null : parse(value, JobRun.class);
+  }
+
+  /// Returns all jobs, the oldest first.
+  public static List<Job> jobs(StorageTransaction transaction) {
+    List<Job> all = new ArrayList<>();
+    PrefixScan.forEach(
+        transaction,
+        CatalogIndex.JOBS.key().toBytes(),
+        (_, value) -> all.add(parse(value, Job.class)));
+    return all;
+  }
+
+  /// Returns whether a job has to wait for another one.
+  public static boolean holdsBack(StorageTransaction transaction, Job job) {
+    return runs(transaction).keySet().stream()
+        .flatMap(id -> Stream.ofNullable(job(transaction, id)))
+        .anyMatch(job::comesAfter);
+  }
+
+  /// Returns all runs, by the ids of their jobs. One may outlast the end of its job.
+  public static Map<Integer, JobRun> runs(StorageTransaction transaction) {
+    Map<Integer, JobRun> all = new TreeMap<>();
+    PrefixScan.forEach(
+        transaction,
+        runsPrefix(),
+        (key, value) -> {
+          KeyDecoder columns = new KeyDecoder(key);
+          var _ = columns.tablePrefix(CatalogIndex.JOB_RUNS.number());
+          Object id = columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST);
+          all.put((Integer) Objects.requireNonNull(id), parse(value, JobRun.class));
+        });
+    return all;
+  }
+
+  /// Returns how the keys of all runs begin.
+  public static byte[] runsPrefix() {
+    return CatalogIndex.JOB_RUNS.key().toBytes();
+  }
+
+  public static void put(StorageTransaction transaction, Job job) {
+    transaction.put(key(CatalogIndex.JOBS, job.id()), format(job));
+  }
+
+  public static void putRun(StorageTransaction transaction, int id, JobRun run) {
+    transaction.put(key(CatalogIndex.JOB_RUNS, id), format(run));
+  }
+
+  public static void removeRun(StorageTransaction transaction, int id) {
+    transaction.delete(key(CatalogIndex.JOB_RUNS, id));
+  }
+
+  /// Ends a job that the transaction has read.
+  ///
+  /// @param problem null if it has succeeded
+  public static void end(
+      StorageTransaction transaction, Job job, long rows, @Nullable SqlError problem) {
+    Job ended = job.ended(transaction.readTimestamp(), rows, problem);
+    transaction.putFor(key(CatalogIndex.JOBS, job.id()), format(ended), KEPT);
+  }
+
+  private static byte[] key(CatalogIndex index, int id) {
+    return index.key().appendInt4(id, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
+  }
+
+  private static byte[] format(Object value) {
+    try {
+      return DescriptorCodec.JSON.writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("a job that is no JSON", e);
+    }
+  }
+
+  private static <T> T parse(byte[] json, Class<T> type) {
+    try {
+      return DescriptorCodec.JSON.readValue(json, type);
+    } catch (IOException e) {
+      throw new SqlError(
+          SqlState.DATA_CORRUPTED, "the record of a job is damaged: " + e.getMessage());
+    }
+  }
+}

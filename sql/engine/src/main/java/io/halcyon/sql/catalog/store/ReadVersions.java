@@ -1,0 +1,89 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a transaction that has only read a table outlive a new index or comment on it
+/// (docs/adr/0048). Every other change of a table also writes its *read version*, which such a
+/// transaction validates instead of the descriptor.
+///
+/// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
+/// cluster version, because routers learn of a new one at different times; older releases never
+/// read them. They are relied on only from {@link CatalogLevel#INCREMENTAL} on.
+///
+/// An instance serves one transaction.
+public final class ReadVersions {
+  /// Longer than any transaction that can have read a dropped table.
+  private static final Duration KEPT_AFTER_DROP = Duration.ofDays(2);
+
+  private final Storage storage;
+  private final boolean reliable;
+
+  public ReadVersions(Storage storage) {
+    this.storage = storage;
+    this.reliable = storage.level() >= CatalogLevel.INCREMENTAL;
+  }
+
+  /// Returns the key that changes when the readers of a table must not commit.
+  public byte[] keyToValidate(int table) {
+    return reliable ? key(table) : CatalogStore.objectKey(table);
+  }
+
+  /// Returns whether a table can still be read as an earlier catalog has it. Blocks if the table
+  /// has changed.
+  public boolean stillReadable(int table, CatalogSnapshot earlier, CatalogSnapshot later) {
+    return earlier.sameTable(table, later)
+        || (reliable
+            && readsAlike(earlier.table(table), later.find(table))
+            && storage.look(now -> read(now, table)) <= earlier.version());
+  }
+
+  private static long read(StorageTransaction transaction, int table) {
+    byte[] value = transaction.peek(List.of(key(table))).getFirst();
+    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  static void write(StorageTransaction transaction, int table, long version, boolean dropped) {
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(version).array();
+    if (dropped) {
+      // Deleting a key that was never written would not be seen as a change.
+      transaction.putFor(key(table), value, KEPT_AFTER_DROP);
+    } else {
+      transaction.put(key(table), value);
+    }
+  }
+
+  /// Returns whether a table or type has at most gained indexes or other comments.
+  static boolean readsAlike(@Nullable Descriptor old, @Nullable Descriptor now) {
+    if (old instanceof TableDescriptor was && now instanceof TableDescriptor is) {
+      List<IndexDescriptor> kept =
+          Lists.filter(is.indexes(), index -> index.number() < was.nextIndex());
+      return was.uncommented()
+          .unversioned()
+          .equals(is.withIndexes(kept, was.nextIndex()).uncommented().unversioned());
+    }
+    return old instanceof OwnType was
+        && now instanceof OwnType is
+        && was.commented(null).equals(is.commented(null));
+  }
+
+  private static byte[] key(int table) {
+    return CatalogIndex.READ_VERSIONS
+        .key()
+        .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+}

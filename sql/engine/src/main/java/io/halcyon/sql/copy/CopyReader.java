@@ -1,0 +1,317 @@
+package io.halcyon.sql.copy;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.text.scalar.Encoding;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Takes bytes apart into rows of texts, however the bytes come in pieces. A row that is not
+/// complete is kept, up to a bound. Owned by one thread.
+public final class CopyReader {
+  /// A row is copied several times on its way into fields.
+  private static final long ROW_BYTES_MAX = Math.min(64 << 20, ValueLimit.BYTES_MAX / 4);
+
+  /// Takes what is read. A field is null for NULL.
+  public interface Rows {
+    /// Takes the first line, if it is to match the columns.
+    default void header(List<@Nullable String> names) {}
+
+    /// @param line on which the row begins, counted from 1
+    void row(List<@Nullable String> fields, long line);
+  }
+
+  private final CopyFormat format;
+  private final Forced forced;
+  private final Rows rows;
+  private final BiFunction<SqlError, Long, SqlError> located;
+  private final CopyInput input;
+  private byte[] buffer = new byte[8 * 1024];
+  private int length;
+  private int scanned;
+  private boolean quoted;
+  // What lines end with, as the first one has told; 0 before.
+  private byte lineEnd;
+  private boolean ended;
+  private long ignoredFrom;
+  // Where the row that is being read begins.
+  private long line = 1;
+  private boolean inRows;
+
+  /// @param located adds its line to an error about the data
+  public CopyReader(
+      CopyFormat format, Forced forced, Rows rows, BiFunction<SqlError, Long, SqlError> located) {
+    this.forced = forced;
+    this.format = format;
+    this.rows = rows;
+    this.located = located;
+    this.input = new CopyInput(format.encoding(), this::append);
+  }
+
+  /// Returns whether the data began with a byte-order mark.
+  public boolean skippedMark() {
+    return input.skippedMark();
+  }
+
+  /// Returns the first line with data behind the end-of-data marker; 0 if there is none.
+  public long ignoredFrom() {
+    return ignoredFrom;
+  }
+
+  static void requireRowFits(long bytes) {
+    if (bytes > ROW_BYTES_MAX) {
+      throw new SqlError(
+              SqlState.PROGRAM_LIMIT_EXCEEDED,
+              "a row of COPY is larger than %d bytes".formatted(ROW_BYTES_MAX))
+          .withHint("Look for a quote that is not closed, or lines that end in another way.");
+    }
+  }
+
+  /// Takes more bytes.
+  public void add(byte[] bytes) {
+    locating(() -> input.add(bytes, false));
+  }
+
+  private void locating(Runnable reading) {
+    try {
+      reading.run();
+    } catch (SqlError e) {
+      // Errors of the receiver may be about earlier rows.
+      throw inRows ? e : located.apply(e, line);
+    }
+  }
+
+  private void append(byte[] bytes) {
+    if (buffer.length - length < bytes.length) {
+      buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + bytes.length));
+    }
+    System.arraycopy(bytes, 0, buffer, length, bytes.length);
+    length += bytes.length;
+    take();
+    requireRowFits(length);
+  }
+
+  /// There are no more bytes.
+  public void finish() {
+    locating(() -> {
+      input.add(new byte[0], true);
+      lastRow();
+    });
+  }
+
+  private void lastRow() {
+    if (quoted && !ended) {
+      throw malformed("unterminated CSV quoted field");
+    }
+    if (length > 0) {
+      // A backslash with nothing behind it means nothing.
+      row(0, isEscaped(0, length) ? length - 1 : length);
+      length = 0;
+    }
+  }
+
+  private void take() {
+    int start = 0;
+    while (scanned < length) {
+      byte b = buffer[scanned];
+      if (format.csv() && b == format.quote()) {
+        // A quote that is escaped by itself opens and closes at once, which comes to the same.
+        quoted = !quoted;
+      } else if (format.csv() ? quoted && b == format.escape() : b == '\\') {
+        if (scanned + 1 == length) {
+          // What follows decides.
+          break;
+        }
+        scanned++;
+      } else if (b == '\r' && !quoted && lineEnd == 0 && scanned + 1 == length) {
+        break;
+      } else if (!quoted && endsLine(b)) {
+        row(start, scanned);
+        start = scanned + 1;
+      }
+      scanned++;
+    }
+    System.arraycopy(buffer, start, buffer, 0, length - start);
+    length -= start;
+    scanned -= start;
+  }
+
+  /// Returns whether the byte that is looked at ends a line.
+  private boolean endsLine(byte b) {
+    if (lineEnd == 0 && (b == '\n' || (b == '\r' && buffer[scanned + 1] != '\n'))) {
+      lineEnd = b;
+    }
+    if (b == '\n' && lineEnd == '\r') {
+      throw malformed((format.csv() ? "unquoted" : "literal") + " newline found in data")
+          .withHint("The first line has ended in a carriage return; all must end alike.");
+    }
+    return lineEnd != 0 && b == lineEnd;
+  }
+
+  private void row(int from, int to) {
+    int end = to > from && buffer[to - 1] == '\r' && !isEscaped(from, to - 1) ? to - 1 : to;
+    if (!ended) {
+      deliver(decode(from, end));
+    } else if (ignoredFrom == 0 && end > from) {
+      ignoredFrom = line;
+    }
+    line++;
+    for (int i = from; i < end; i++) {
+      line += buffer[i] == (lineEnd == 0 ? '\n' : lineEnd) ? 1 : 0;
+    }
+  }
+
+  private String decode(int from, int to) {
+    try {
+      return Encoding.UTF8.decode(buffer, from, to - from);
+    } catch (SqlError e) {
+      throw e.withHint(
+          e.message().endsWith("0x00")
+              ? "Text cannot hold a zero byte. If the file is UTF-16, save it as UTF-8."
+              : "Name the encoding of the file, for instance with ENCODING 'WIN1252'.");
+    }
+  }
+
+  private void deliver(String text) {
+    boolean header = line == 1 && format.header() != CopyFormat.Header.NONE;
+    if (header && format.header() != CopyFormat.Header.MATCH) {
+      return;
+    }
+    if (!header && text.equals("\\.")) {
+      ended = true;
+      return;
+    }
+    List<@Nullable String> fields = format.csv() ? csv(text) : plain(text);
+    inRows = true;
+    if (header) {
+      rows.header(fields);
+    } else {
+      rows.row(fields, line);
+    }
+    inRows = false;
+  }
+
+  /// Returns whether a place in a line follows a backslash that is not itself escaped.
+  private boolean isEscaped(int lineStart, int at) {
+    int first = at;
+    while (first > lineStart && buffer[first - 1] == '\\') {
+      first--;
+    }
+    return !format.csv() && (at - first) % 2 == 1;
+  }
+
+  private List<@Nullable String> plain(String text) {
+    List<@Nullable String> fields = new ArrayList<>();
+    int start = 0;
+    for (int i = 0; i <= text.length(); i++) {
+      if (i < text.length() && text.charAt(i) == '\\') {
+        i++;
+      } else if (i == text.length() || text.charAt(i) == format.delimiter()) {
+        String raw = text.substring(start, i);
+        fields.add(raw.equals(format.nullText()) ? null : unescaped(raw));
+        start = i + 1;
+      }
+    }
+    return fields;
+  }
+
+  private String unescaped(String raw) {
+    if (raw.indexOf('\\') < 0) {
+      return raw;
+    }
+    StringBuilder text = new StringBuilder(raw.length());
+    for (int i = 0; i < raw.length(); i++) {
+      char c = raw.charAt(i);
+      if (c != '\\' || i + 1 == raw.length()) {
+        text.append(c);
+        continue;
+      }
+      char next = raw.charAt(++i);
+      switch (next) {
+        case 'b' -> text.append('\b');
+        case 'f' -> text.append('\f');
+        case 'n' -> text.append('\n');
+        case 'r' -> text.append('\r');
+        case 't' -> text.append('\t');
+        case 'v' -> text.append('\u000b');
+        case 'x', '0', '1', '2', '3', '4', '5', '6', '7' -> i = number(raw, i, text);
+        default -> text.append(next);
+      }
+    }
+    return text.toString();
+  }
+
+  /// Reads the number of a character below 128.
+  private int number(String raw, int at, StringBuilder text) {
+    boolean hex = raw.charAt(at) == 'x';
+    int from = hex ? at + 1 : at;
+    int to = from;
+    while (to < raw.length()
+        && to < from + (hex ? 2 : 3)
+        && Character.digit(raw.charAt(to), hex ? 16 : 8) >= 0) {
+      to++;
+    }
+    if (to == from) {
+      text.append('x');
+      return at;
+    }
+    int value = Integer.parseInt(raw.substring(from, to), hex ? 16 : 8);
+    if (value > 127 || value == 0) {
+      throw SqlError.unsupported("an escaped byte that is no character in COPY");
+    }
+    text.append((char) value);
+    return to - 1;
+  }
+
+  private List<@Nullable String> csv(String text) {
+    List<@Nullable String> fields = new ArrayList<>();
+    StringBuilder field = new StringBuilder();
+    boolean inside = false;
+    boolean wasQuoted = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (inside) {
+        boolean escapes =
+            c == format.escape()
+                && i + 1 < text.length()
+                && (text.charAt(i + 1) == format.quote() || text.charAt(i + 1) == format.escape());
+        if (escapes) {
+          field.append(text.charAt(++i));
+        } else if (c == format.quote()) {
+          inside = false;
+        } else {
+          field.append(c);
+        }
+      } else if (c == format.quote()) {
+        inside = true;
+        wasQuoted = true;
+      } else if (c == format.delimiter()) {
+        fields.add(field(field, fields.size(), wasQuoted));
+        field.setLength(0);
+        wasQuoted = false;
+      } else {
+        field.append(c);
+      }
+    }
+    fields.add(field(field, fields.size(), wasQuoted));
+    return fields;
+  }
+
+  private @Nullable String field(StringBuilder field, int place, boolean wasQuoted) {
+    String text = field.toString();
+    if (!text.equals(format.nullText())) {
+      return text;
+    }
+    boolean isNull =
+        wasQuoted ? forced.nullable().contains(place) : !forced.notNull().contains(place);
+    return isNull ? null : text;
+  }
+
+  static SqlError malformed(String message) {
+    return new SqlError(SqlState.BAD_COPY_FILE_FORMAT, message);
+  }
+}

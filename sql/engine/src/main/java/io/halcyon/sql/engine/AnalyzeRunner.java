@@ -1,0 +1,230 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.statement.Outcome;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statistics.Sample;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `ANALYZE`: reads the tables in a snapshot of what is committed, and writes what it has
+/// found in a transaction of its own. Neither is the session's, so that reading a whole table makes
+/// nobody lose.
+final class AnalyzeRunner {
+  private final StoredEngine engine;
+  private final SessionContext context;
+  private final BooleanSupplier cancelled;
+
+  AnalyzeRunner(StoredEngine engine, SessionContext context, BooleanSupplier cancelled) {
+    this.engine = engine;
+    this.context = context;
+    this.cancelled = cancelled;
+  }
+
+  /// Analyzes one table without being asked to; nothing happens if it is no more.
+  void run(int id) {
+    CatalogSnapshot catalog = engine.catalog();
+    Descriptor known = catalog.find(id);
+    if (known == null) {
+      return;
+    }
+    Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    EngineTransaction look = engine.look(catalog.databaseOf(known));
+    try {
+      if (look.snapshot().find(id) instanceof TableDescriptor table) {
+        found.put(id, analyze(table, visible(table), look));
+        look.confirmation().unlessRead();
+      }
+    } finally {
+      look.storage().rollback();
+    }
+    write(found, false);
+  }
+
+  /// @param session the transaction that the statement is in
+  Rows run(MaintenanceStatement.Vacuum statement, EngineTransaction session) {
+    if (statement.analyze()) {
+      refuse(statement.options());
+    }
+    CatalogView own = session.view(context);
+    List<MaintenanceStatement.Relation> stored =
+        Lists.filter(
+            statement.relations(),
+            each ->
+                !(own.find(each.name().parts()) instanceof TableDescriptor table
+                    && table.temporary()));
+    if (stored.size() < statement.relations().size()) {
+      notice("temporary tables have no statistics");
+    }
+    boolean all = statement.relations().isEmpty();
+    Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    List<TableDescriptor> later = new ArrayList<>();
+    boolean ownSchema = session.edit().changed();
+    EngineTransaction look = engine.look(session.snapshot().database().id());
+    try {
+      wanted(all ? null : stored, ownSchema ? own : look.view(context))
+          .forEach((table, columns) -> {
+            if (ownSchema || session.changes().touched().contains(table.id())) {
+              later.add(table);
+            } else {
+              found.put(table.id(), analyze(table, columns, look));
+            }
+          });
+      look.confirmation().unlessRead();
+    } finally {
+      look.storage().rollback();
+    }
+    // Statistics show values, so those of rows that are not committed must not be written.
+    for (TableDescriptor table : later) {
+      session.changes().outdate(table.id());
+      notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
+    }
+    write(found, all && later.isEmpty());
+    return Outcome.of(statement.analyze() ? "ANALYZE" : "VACUUM");
+  }
+
+  private void notice(String message) {
+    context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  }
+
+  private static void refuse(List<Option> options) {
+    for (Option option : options) {
+      switch (option.name()) {
+        case "verbose", "skip_locked" ->
+            throw SqlError.unsupported(
+                "ANALYZE option " + option.name().toUpperCase(Locale.ROOT), option.at());
+        default ->
+            throw new SqlError(
+                SqlState.SYNTAX_ERROR,
+                "unrecognized ANALYZE option \"%s\"".formatted(option.name()),
+                option.at());
+      }
+    }
+  }
+
+  /// Returns the tables, each with those of its columns that are wanted.
+  ///
+  /// @param named null for all
+  private static Map<TableDescriptor, List<Integer>> wanted(
+      @Nullable List<MaintenanceStatement.Relation> named, CatalogView view) {
+    Map<TableDescriptor, List<Integer>> wanted = new LinkedHashMap<>();
+    if (named == null) {
+      view.snapshot()
+          .all()
+          .forEach(descriptor -> {
+            if (descriptor instanceof TableDescriptor table && !table.temporary()) {
+              wanted.put(table, visible(table));
+            }
+          });
+      return wanted;
+    }
+    for (MaintenanceStatement.Relation relation : named) {
+      if (Schema.isComputed(view, relation.name())) {
+        continue;
+      }
+      TableDescriptor table = Schema.stored(view, relation.name());
+      for (TableDescriptor each : view.snapshot().partitions().subtree(table)) {
+        wanted.put(
+            each,
+            relation.columns().isEmpty()
+                ? visible(each)
+                : named(each, relation.columns(), relation.name()));
+      }
+    }
+    return wanted;
+  }
+
+  private static List<Integer> visible(TableDescriptor table) {
+    List<Integer> visible = new ArrayList<>();
+    for (int i = 0; i < table.columns().size(); i++) {
+      if (!table.columns().get(i).hidden()) {
+        visible.add(i);
+      }
+    }
+    return visible;
+  }
+
+  private static List<Integer> named(
+      TableDescriptor table, List<String> names, QualifiedName relation) {
+    List<Integer> named = new ArrayList<>();
+    for (String name : names) {
+      int ordinal =
+          visible(table).stream()
+              .filter(i -> table.columns().get(i).name().equals(name))
+              .findFirst()
+              .orElseThrow(() ->
+                  new SqlError(
+                      SqlState.UNDEFINED_COLUMN,
+                      "column \"%s\" of relation \"%s\" does not exist"
+                          .formatted(name, relation.last())));
+      if (named.contains(ordinal)) {
+        throw new SqlError(
+            SqlState.DUPLICATE_COLUMN,
+            "column \"%s\" of relation \"%s\" appears more than once"
+                .formatted(name, relation.last()));
+      }
+      named.add(ordinal);
+    }
+    return named;
+  }
+
+  private TableStatistics analyze(
+      TableDescriptor table, List<Integer> columns, EngineTransaction look) {
+    RelationDescriptor relation = table.relation(look.snapshot().schemaName(table.schema()));
+    Sample sample =
+        new TableSampler(look.tables(), context, cancelled)
+            .sample(relation, columns, engine.storage().level() >= TableSampler.AT_SHARDS_LEVEL);
+    Map<Integer, ColumnStatistics> found = new HashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      int ordinal = columns.get(i);
+      found.put(
+          table.columns().get(ordinal).id(), sample.column(i, relation.columns().get(ordinal)));
+    }
+    return new TableStatistics(sample.seen(), found);
+  }
+
+  /// @param all whether to remove those of tables that are no more, too
+  private void write(Map<Integer, TableStatistics> found, boolean all) {
+    StatisticsCache statistics = engine.statistics();
+    Map<Long, TableStatistics> gone = new HashMap<>();
+    if (all) {
+      statistics.read();
+      gone.putAll(statistics.all());
+      CatalogSnapshot catalog = engine.catalog();
+      gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+    }
+    engine
+        .storage()
+        .change(transaction -> {
+          List<Long> tables = new ArrayList<>(gone.keySet());
+          found.keySet().forEach(table -> tables.add((long) table));
+          StatisticsStore.logChange(transaction, engine.storage().level(), tables);
+          found.forEach((table, each) -> StatisticsStore.write(transaction, table, each));
+          gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
+        });
+    statistics.read();
+    new VectorRetraining(engine).check(found);
+  }
+}

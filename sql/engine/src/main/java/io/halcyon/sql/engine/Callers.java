@@ -1,0 +1,236 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.statement.StackDepth;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The statements of a transaction that are running, each within a function that the one before has
+/// called; and what the innermost may do without upsetting the others (docs/adr/0072). Owned by the
+/// session's thread.
+final class Callers {
+  private static final int CALLS_UNCOUNTED = 2;
+
+  private final Deque<Caller> running = new ArrayDeque<>();
+  private final LongUnaryOperator snapshots;
+
+  /// @param snapshots as {@link io.halcyon.sql.storage.StorageTransaction#swapSnapshot}
+  Callers(LongUnaryOperator snapshots) {
+    this.snapshots = snapshots;
+  }
+
+  /// A statement.
+  static final class Caller {
+    private final Thread thread = Thread.currentThread();
+    private final boolean usesTables;
+    private final Reach allowed;
+    private final SessionContext context;
+    private final OvertakenScans scans;
+    private Set<Integer> heldBack = Set.of();
+    private boolean settled;
+    private @Nullable Routine called;
+    // Its own, while the function that it has called has others.
+    private @Nullable Long snapshot;
+
+    /// @param allowed what the functions may do that it calls
+    /// @param context of the session above
+    Caller(boolean usesTables, Reach allowed, SessionContext context, OvertakenScans scans) {
+      this.usesTables = usesTables;
+      this.allowed = allowed;
+      this.context = context;
+      this.scans = scans;
+    }
+
+    Reach allowed() {
+      return allowed;
+    }
+
+    SessionContext context() {
+      return context;
+    }
+
+    OvertakenScans scans() {
+      return scans;
+    }
+  }
+
+  /// Has a statement do some of its work.
+  <R extends @Nullable Object> R run(Caller statement, Supplier<R> work) {
+    running.push(statement);
+    try {
+      return work.get();
+    } finally {
+      running.pop();
+    }
+  }
+
+  /// Returns whether a statement that began now would be within a function.
+  boolean inFunction() {
+    return !running.isEmpty() && any(each -> each.called != null);
+  }
+
+  /// Returns whether a caller needs its snapshot and catalog: a statement has read rows that it is
+  /// yet to write, or will read more; or a function has promised to see what its caller sees.
+  boolean holdSnapshot() {
+    return !running.isEmpty()
+        && any(each ->
+            each.called != null
+                && (!isVolatile(each.called) || (each.usesTables && !each.settled)));
+  }
+
+  /// Gives the innermost function a new snapshot, if all are volatile: it must see what it has
+  /// waited for. Its caller gets its own back when it returns.
+  void newSnapshotWithin() {
+    if (!any(
+        each ->
+            each.called != null
+                && (!isVolatile(each.called) || each.called.reach() == Reach.NONE))) {
+      Caller caller =
+          running.stream().filter(each -> each.called != null).findFirst().orElseThrow();
+      long left = snapshots.applyAsLong(0);
+      caller.snapshot = Objects.requireNonNullElse(caller.snapshot, left);
+    }
+  }
+
+  /// Has a statement do some of its work in the midst of a function that it has called.
+  void resume(Caller statement, Runnable work) {
+    Long own = statement.snapshot;
+    long others = own == null ? 0 : snapshots.applyAsLong(own);
+    statement.snapshot = null;
+    running.push(statement);
+    try {
+      work.run();
+    } finally {
+      running.pop();
+      statement.snapshot = own;
+    }
+    if (own != null) {
+      statement.snapshot = snapshots.applyAsLong(others);
+    }
+  }
+
+  Caller innermost() {
+    return running.element();
+  }
+
+  int triggerDepth() {
+    return (int)
+        running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();
+  }
+
+  private boolean any(Predicate<Caller> test) {
+    return running.stream().anyMatch(test);
+  }
+
+  private static boolean isVolatile(Routine routine) {
+    return routine.descriptor().volatility() == Function.Volatility.VOLATILE;
+  }
+
+  /// The innermost statement has read and written all its rows.
+  void settled() {
+    running.element().settled = true;
+  }
+
+  /// The innermost statement keeps its writes of some tables from all readers.
+  void holdsBack(Set<Integer> tables) {
+    running.element().heldBack = tables;
+  }
+
+  /// Refuses what would miss rows that it sees in PostgreSQL.
+  private void requireInSight(PreparedStatement statement) {
+    for (Caller each : running) {
+      if (!each.heldBack.isEmpty()
+          && each.called != null
+          && isVolatile(each.called)
+          && statement.scans(scan -> each.heldBack.contains((int) scan.relation().id()))) {
+        throw SqlError.unsupported(
+                ("a volatile function (%s) that reads a table while a MERGE or multi-part "
+                        + "statement modifies it")
+                    .formatted(each.called.descriptor().name()))
+            .withHint("If it need not see these changes, declare it STABLE.");
+      }
+    }
+  }
+
+  /// Requires that a statement may run within the functions that are.
+  void admit(PreparedStatement statement) {
+    requireInSight(statement);
+    if (statement.isQuery() || running.isEmpty()) {
+      return;
+    }
+    admitChange();
+    if (!statement.changesRows() && any(each -> each.called != null && each.usesTables)) {
+      throw SqlError.unsupported(
+              "this statement in a trigger, or in a function whose caller uses tables,")
+          .withHint("Call the function in a separate statement: SELECT f().");
+    }
+  }
+
+  /// Requires that the functions that are running may change anything.
+  void admitChange() {
+    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a DML or DDL statement is not allowed in a non-volatile function");
+    }
+  }
+
+  /// Does what reads no rows itself, and may call triggers.
+  void ofTriggers(SessionContext context, Runnable work) {
+    Caller caller =
+        new Caller(true, Reach.WRITES, context, new OvertakenScans(MemoryBudget.alone(0)));
+    caller.settled = true;
+    var _ =
+        run(
+            caller,
+            () -> {
+              work.run();
+              return true;
+            });
+  }
+
+  /// Has the innermost statement call a function.
+  ///
+  /// @param body runs it, given that statement
+  <R extends @Nullable Object> R call(
+      Routine routine, java.util.function.Function<Caller, R> body) {
+    Caller caller = running.peek();
+    if (caller == null || !caller.thread.equals(Thread.currentThread())) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\" here".formatted(routine.descriptor().name()));
+    }
+    if (routine.reach().exceeds(caller.allowed)) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\", which may %s tables, in this statement"
+              .formatted(
+                  routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
+    }
+    if (running.size() > CALLS_UNCOUNTED) {
+      StackDepth.requireRoom();
+    }
+    Routine before = caller.called;
+    caller.called = routine;
+    try {
+      R result = body.apply(caller);
+      if (caller.snapshot != null) {
+        var _ = snapshots.applyAsLong(caller.snapshot);
+        caller.snapshot = null;
+      }
+      return result;
+    } finally {
+      caller.called = before;
+    }
+  }
+}

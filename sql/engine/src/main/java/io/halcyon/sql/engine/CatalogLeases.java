@@ -1,0 +1,295 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This process's lease of the catalog: as long as it has one, its transactions need not read the
+/// catalog's version. After leases as in F1 (Rae et al., *Online, Asynchronous Schema Change in
+/// F1*, 2013, section 3), but held against timestamps of the database, so that no clock is trusted
+/// (docs/adr/0016).
+///
+/// A lease is taken in the background when transactions ask for one, and renewed early, so that it
+/// outlasts a failover of the catalog's shard. It is returned when it has long been unused, or when
+/// a {@link SchemaChange} has raised a fence. Thread-safe.
+final class CatalogLeases {
+  private static final Logger log = LoggerFactory.getLogger(CatalogLeases.class);
+
+  private static final int RENEWALS_PER_LEASE = 6;
+
+  /// An unused lease is kept for this many times its length.
+  private static final int IDLE_LENGTHS = 10;
+
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  /// Transactions that end within this time after a fence need no metadata locks.
+  private static final Duration GRACE = Duration.ofMillis(100);
+
+  private static final Duration MARGIN_MAX = Duration.ofMillis(500);
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+
+  private final Storage storage;
+  private final Function<StorageTransaction, LayoutCache> layouts;
+  private final Duration length;
+  private final LongSupplier nanoTime;
+  private final long holder = Randomness.identity();
+  private final AtomicBoolean asking = new AtomicBoolean();
+  // Guarded by `row`: who changes what is stored for this process.
+  private final Object row = new Object();
+  private final Set<Lease> draining = new HashSet<>();
+  private boolean stored;
+  // Not under `row`, which is held while the cluster is waited for. Raised before a commit ends.
+  private final AtomicLong unsettledUntil = new AtomicLong();
+  private volatile @Nullable Lease current;
+  private volatile long notBeforeNanos;
+  private volatile long usedNanos;
+  private volatile boolean closed;
+
+  /// @param layouts of the version that a transaction reads
+  /// @param length of a lease; zero for none
+  CatalogLeases(
+      Storage storage,
+      Function<StorageTransaction, LayoutCache> layouts,
+      Duration length,
+      LongSupplier nanoTime) {
+    this.storage = storage;
+    this.layouts = layouts;
+    this.length = length;
+    this.nanoTime = nanoTime;
+    this.notBeforeNanos = nanoTime.getAsLong();
+    this.usedNanos = notBeforeNanos;
+  }
+
+  /// Returns the lease, entered; null if there is none now. Never blocks.
+  @Nullable Lease enter() {
+    if (length.isZero() || closed) {
+      return null;
+    }
+    Lease lease = current;
+    long now = nanoTime.getAsLong();
+    // Written rarely, because all statements read it.
+    if (now - usedNanos > renewalNanos()) {
+      usedNanos = now;
+    }
+    if (lease == null || now - lease.term().takenNanos() > renewalNanos()) {
+      askInBackground(now);
+    }
+    // The local clock decides nothing but whether it is worth trying.
+    return lease != null && lasts(lease, now) && lease.enter() ? lease : null;
+  }
+
+  private long renewalNanos() {
+    return length.toNanos() / RENEWALS_PER_LEASE;
+  }
+
+  /// Returns whether a lease keeps changes away for a while yet, as far as the local clock tells.
+  boolean lasts(Lease lease) {
+    return lasts(lease, nanoTime.getAsLong());
+  }
+
+  private boolean lasts(Lease lease, long now) {
+    long margin = Math.min(length.toNanos() / 4, MARGIN_MAX.toNanos());
+    return !lease.revoked() && now - lease.term().takenNanos() <= length.toNanos() - margin;
+  }
+
+  private static Thread inBackground(Runnable work) {
+    return Thread.ofVirtual().name("halcyon-sql-catalog-lease").start(work);
+  }
+
+  /// Asks for the next term of a lease until that is granted or this one is about to expire.
+  private void renewAfter(Lease lease, Lease.Term term) {
+    while (!lease.closed() && lease.term().equals(term)) {
+      long now = nanoTime.getAsLong();
+      long untilDue = term.takenNanos() + renewalNanos() - now;
+      if (now - usedNanos > IDLE_LENGTHS * length.toNanos() && !lease.used()) {
+        release(Duration.ZERO);
+      } else if (!lasts(lease, now)) {
+        var _ = lockTablesOfUsers(lease);
+        return;
+      } else if (untilDue <= 0) {
+        askInBackground(now);
+      }
+      LockSupport.parkNanos(untilDue > 0 ? untilDue : Math.min(RETRY.toNanos(), renewalNanos()));
+    }
+  }
+
+  /// Takes metadata locks for the users of a lease, so that DDL goes on waiting for them.
+  private static List<Thread> lockTablesOfUsers(Lease lease) {
+    return Lists.map(lease.sheltered(), claims -> inBackground(claims::lockFree));
+  }
+
+  private void askInBackground(long now) {
+    if (now - notBeforeNanos < 0 || asking.get() || !asking.compareAndSet(false, true)) {
+      return;
+    }
+    inBackground(() -> {
+      try {
+        ask();
+      } catch (HalcyonException | SqlError e) {
+        // Without a lease transactions read the version.
+        log.atDebug().addKeyValue("problem", e.getMessage()).log("no lease of the catalog");
+        LockSupport.parkNanos(RETRY.toNanos());
+      } finally {
+        asking.set(false);
+      }
+    });
+  }
+
+  private void later(Duration pause) {
+    notBeforeNanos = nanoTime.getAsLong() + pause.toNanos();
+  }
+
+  /// Takes or renews the lease, unless there is a fence.
+  private void ask() {
+    if (!tryToTake()) {
+      surrender();
+    }
+  }
+
+  /// Returns false if there is a fence, or the process is stopping.
+  private boolean tryToTake() {
+    synchronized (row) {
+      long asked = nanoTime.getAsLong();
+      StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
+      try {
+        LayoutCache read = layouts.apply(transaction);
+        List<LeaseStore.Held> fences = LeaseStore.fences(transaction);
+        long readAt = transaction.readTimestamp();
+        if (closed || fences.stream().anyMatch(fence -> fence.until() >= readAt)) {
+          return false;
+        }
+        long until = readAt + HlcTimestamp.packMillis(length.toMillis());
+        LeaseStore.putLease(transaction, holder, until);
+        transaction.commit();
+        granted(read, new Lease.Term(readAt, until, asked));
+        return true;
+      } finally {
+        transaction.rollback();
+      }
+    }
+  }
+
+  private void granted(LayoutCache read, Lease.Term term) {
+    Lease old = current;
+    Lease lease;
+    if (old != null && old.version() == read.snapshot().version()) {
+      lease = old;
+      lease.extend(term);
+    } else {
+      if (old != null) {
+        retire(old);
+      }
+      lease = new Lease(read, term);
+      current = lease;
+    }
+    stored = true;
+    inBackground(() -> renewAfter(lease, term));
+  }
+
+  private void retire(Lease lease) {
+    lease.close();
+    if (lease.used()) {
+      draining.add(lease);
+      inBackground(() -> drain(lease));
+    }
+  }
+
+  /// Ends all reliance on a closed lease without waiting for open transactions.
+  private void drain(Lease lease) {
+    waitWhile(lease::used, GRACE);
+    lease.revoke();
+    List<Thread> locking = lockTablesOfUsers(lease);
+    waitWhile(() -> lease.committing() || Lists.any(locking, Thread::isAlive), length);
+    if (lease.committing()) {
+      unsettled(lease.term().expiry());
+    }
+    synchronized (row) {
+      draining.remove(lease);
+    }
+    giveBack();
+  }
+
+  private static void waitWhile(BooleanSupplier condition, Duration limit) {
+    for (long left = limit.dividedBy(POLL); left > 0 && condition.getAsBoolean(); left--) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  /// A commit that relies on a lease up to a timestamp may still happen: the stored lease must
+  /// reach that far.
+  void unsettled(long until) {
+    unsettledUntil.accumulateAndGet(until, Math::max);
+  }
+
+  /// Gives the lease back for DDL, at once if it has no users. More DDL is likely to follow, so the
+  /// next is taken only after a pause.
+  void surrender() {
+    release(Duration.ofNanos(2 * renewalNanos()));
+  }
+
+  /// Gives the lease back for good, so that DDL on other routers need not wait for its expiry.
+  void close() {
+    closed = true;
+    waitWhile(inBackground(this::surrender)::isAlive, CLOSE_WAIT);
+  }
+
+  private void release(Duration pause) {
+    synchronized (row) {
+      Lease lease = current;
+      current = null;
+      later(pause);
+      if (lease != null) {
+        retire(lease);
+      }
+    }
+    giveBack();
+  }
+
+  /// Gives back what is stored for this process, if no transaction relies on it.
+  private void giveBack() {
+    synchronized (row) {
+      if (!stored || current != null || !draining.isEmpty()) {
+        return;
+      }
+      stored = false;
+      try {
+        storage.change(this::giveBack);
+      } catch (HalcyonException e) {
+        // It lapses.
+        log.atDebug().addKeyValue("problem", e.getMessage()).log("a lease was not given back");
+      }
+    }
+  }
+
+  private void giveBack(StorageTransaction transaction) {
+    // Whatever was read or committed under the lease is below the snapshot that is taken here, and
+    // so below the removal.
+    var _ = LeaseStore.leases(transaction);
+    long unsettled = unsettledUntil.get();
+    if (unsettled >= transaction.readTimestamp()) {
+      LeaseStore.putLease(transaction, holder, unsettled);
+    } else {
+      LeaseStore.removeLease(transaction, holder);
+    }
+  }
+}

@@ -1,0 +1,256 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CatalogInquiry;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.system.CatalogInquiries;
+import io.halcyon.sql.system.DescribingServices;
+import io.halcyon.sql.system.InstalledExtensions;
+import io.halcyon.sql.system.PartitionTexts;
+import io.halcyon.sql.system.PgTriggers;
+import io.halcyon.sql.system.Rights;
+import io.halcyon.sql.system.SystemRowType;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.system.Updatable;
+import io.halcyon.sql.system.ViewText;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What functions ask that a catalog alone answers: names of objects, and their definitions. Owned
+/// by the session's thread.
+abstract class CatalogServices implements DescribingServices {
+  /// Returns the catalog of the statement under way, which is up to date.
+  abstract CatalogView view();
+
+  @Override
+  public @Nullable Long relation(String name) {
+    List<String> parts = QuotedName.parts(name);
+    Relation found = view().find(parts);
+    if (found != null) {
+      return (long) found.id();
+    }
+    RelationDescriptor computed = view().relation(parts);
+    if (computed != null) {
+      return computed.id();
+    }
+    TableDescriptor table = view().tableOfIndex(parts);
+    if (table != null && table.index(parts.getLast()) != null) {
+      return (long) Objects.requireNonNull(table.index(parts.getLast())).id();
+    }
+    return view().ownType(parts) instanceof CompositeDescriptor type
+        ? (Long) (long) type.relationId()
+        : null;
+  }
+
+  @Override
+  public boolean searches(String name) {
+    return SystemTables.byName().containsKey(name)
+        || (view().snapshot().schema(name) != null && view().searchPath().contains(name));
+  }
+
+  @Override
+  public @Nullable String relationName(long oid) {
+    CatalogView seen = seen();
+    if (seen == null) {
+      return null;
+    }
+    Descriptor found = seen.snapshot().find((int) oid);
+    if (!(found instanceof Relation relation)) {
+      RelationDescriptor system = SystemTables.find(oid);
+      if (system != null) {
+        boolean searched = system.schema().equals("pg_catalog");
+        return searched ? system.name() : system.schema() + "." + system.name();
+      }
+      CompositeDescriptor type = CompositeDescriptor.ofRelation((int) oid, seen.snapshot());
+      return type != null
+          ? typeName(type.id(), -1)
+          : SystemTexts.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
+    }
+    boolean visible = relation.equals(seen.find(List.of(relation.name())));
+    SchemaDescriptor schema = (SchemaDescriptor) seen.snapshot().find(relation.schema());
+    String name = QuotedName.of(relation.name());
+    return visible || schema == null ? name : QuotedName.of(schema.name()) + "." + name;
+  }
+
+  @Override
+  public @Nullable String typeName(long oid, int modifier) {
+    CatalogView seen = seen();
+    SystemRowType system = SystemRowType.find(oid);
+    if (system != null && seen != null) {
+      return system.displayName(seen.searchPath());
+    }
+    SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
+    if (seen == null
+        || type == null
+        || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
+      return DescribingServices.super.typeName(oid, modifier);
+    }
+    String name = SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
+    // An extension's type has its schema before the name, and may have a modifier.
+    return oid < CatalogSnapshot.FIRST_USER_ID
+        ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
+        : name;
+  }
+
+  @Override
+  public @Nullable Long type(String name) {
+    try {
+      return (long) new TypeBinder(view()).bind(Scripts.typeName(name)).type().declaredOid();
+    } catch (SqlError e) {
+      if (e.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
+        return SystemRowType.oidOf(Scripts.typeName(name), view());
+      }
+      throw e.nowhere();
+    }
+  }
+
+  @Override
+  public @Nullable String comment(long oid, String catalog, int part) {
+    return SystemTexts.comment((int) oid, catalog, part, view().snapshot());
+  }
+
+  @Override
+  public @Nullable Boolean typeVisible(long oid) {
+    SystemRowType system = SystemRowType.find(oid);
+    if (system != null) {
+      return view().searchPath().contains(system.schema());
+    }
+    SqlType type = view().snapshot().findType((int) oid);
+    if (type != null && oid < CatalogSnapshot.FIRST_USER_ID && Extension.has(type)) {
+      return InstalledExtensions.of(view().snapshot())
+          .isOn(Extension.of(type), view().searchPath());
+    }
+    if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
+      return DescribingServices.super.typeVisible(oid);
+    }
+    Domain domain = type.domain();
+    SqlType found = view().type(List.of(domain == null ? type.name() : domain.name()));
+    return found != null && found.declaredOid() == oid;
+  }
+
+  @Override
+  public @Nullable Long schema(String name) {
+    return SystemTexts.schemaId(QuotedName.parts(name).getFirst(), view().snapshot());
+  }
+
+  @Override
+  public @Nullable String schemaName(long oid) {
+    CatalogView seen = seen();
+    return seen == null ? null : SystemTexts.schemaName(oid, seen.snapshot());
+  }
+
+  @Override
+  public @Nullable String sequenceOf(long relation, String column) {
+    return SystemTexts.sequenceOf(relation, column, view().snapshot());
+  }
+
+  @Override
+  public @Nullable Boolean visible(long oid) {
+    return SystemTexts.isVisible(oid, view().searchPath(), view().snapshot());
+  }
+
+  @Override
+  public @Nullable String indexDefinition(long oid, int part) {
+    return SystemTexts.index(oid, part, view().searchPath(), view().snapshot());
+  }
+
+  @Override
+  public @Nullable String constraintDefinition(long oid) {
+    return SystemTexts.constraint(oid, view().searchPath(), view().snapshot());
+  }
+
+  @Override
+  public @Nullable String viewDefinition(long oid, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    return now.find((int) oid) instanceof Relation found && found.query() != null
+        ? ViewText.of(found, now, session)
+        : null;
+  }
+
+  @Override
+  public int updatable(long oid, boolean byTriggers, SessionContext session) {
+    return Updatable.of(oid, view().snapshot(), session).commands()
+        | (byTriggers ? Updatable.triggered(oid, view().snapshot()) : 0);
+  }
+
+  @Override
+  public boolean updatable(long oid, int column, boolean byTriggers, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    if (byTriggers && column > 0 && Updatable.updatesAndDeletes(Updatable.triggered(oid, now))) {
+      return true;
+    }
+    Updatable found = Updatable.of(oid, now, session);
+    // A table's numbers have gaps where columns were dropped.
+    return found.takes(
+        now.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
+  }
+
+  @Override
+  public @Nullable String roleName(long oid, SessionContext session) {
+    CatalogView seen = seen();
+    return seen == null ? null : Rights.roleName(oid, seen.snapshot(), session);
+  }
+
+  @Override
+  public @Nullable Long role(String name, SessionContext session) {
+    return Rights.roleId(QuotedName.parts(name).getFirst(), view().snapshot(), session);
+  }
+
+  @Override
+  public @Nullable SqlType findType(int oid) {
+    return view().snapshot().findType(oid);
+  }
+
+  @Override
+  public @Nullable Boolean indexProperty(long oid, int part, String property) {
+    return SystemTexts.indexProperty(oid, part, property, view().snapshot());
+  }
+
+  @Override
+  public @Nullable String partitionKey(long oid, SessionContext reader) {
+    return new PartitionTexts(view().snapshot(), reader).key(oid);
+  }
+
+  @Override
+  public @Nullable String partitionConstraint(long oid, SessionContext reader) {
+    return new PartitionTexts(view().snapshot(), reader).constraint(oid);
+  }
+
+  @Override
+  public @Nullable String triggerDefinition(long oid, boolean brief) {
+    return PgTriggers.definition(oid, brief, view());
+  }
+
+  @Override
+  public @Nullable Object inquire(
+      CatalogInquiry inquiry, List<Object> arguments, SessionContext session) {
+    return new CatalogInquiries(view(), session).answer(inquiry, arguments);
+  }
+
+  @Override
+  public boolean underPolicies(long table, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    return now.find((int) table) instanceof TableDescriptor found
+        && Authority.of(now, session).isUnderPoliciesOf(found);
+  }
+}

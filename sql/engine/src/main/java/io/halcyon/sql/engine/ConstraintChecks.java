@@ -1,0 +1,118 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Deferrable;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.statement.EngineSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Checks constraints that have waited, as a statement of its own would, which may call triggers.
+/// Owned by the session's thread.
+///
+/// @param above the context as the session has given it
+/// @param served with what functions may ask of the engine
+record ConstraintChecks(EngineTransaction now, SessionContext above, SessionContext served) {
+  /// Checks all of them.
+  void committing() {
+    run(now.changes()::committing);
+  }
+
+  /// See {@link EngineSession#setConstraints}.
+  void set(List<List<String>> names, boolean deferred) {
+    List<Integer> ids =
+        names.isEmpty()
+            ? null
+            : named(names, deferred, now.confirmedSnapshot(), now.view(above).searchPath());
+    now.callers().admitChange();
+    run(context -> now.changes().setConstraints(ids, deferred, context));
+  }
+
+  private void run(Consumer<EvaluationContext> checks) {
+    now.tables().onlyReads(now.mode().readOnly());
+    now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
+  }
+
+  /// Returns the ids of deferrable constraints, as `SET CONSTRAINTS` finds them: all of a name in
+  /// the first schema of the search path that has one.
+  ///
+  /// @param searchPath the schemas to look in for a name without one
+  /// @throws SqlError if there is none of a name, or one that is to be deferred cannot be
+  private static List<Integer> named(
+      List<List<String>> names,
+      boolean deferred,
+      CatalogSnapshot catalog,
+      List<String> searchPath) {
+    List<Integer> found = new ArrayList<>();
+    for (List<String> name : names) {
+      List<String> schemas = name.size() == 1 ? searchPath : List.of(name.get(name.size() - 2));
+      if (name.size() > 1 && catalog.schema(schemas.getFirst()) == null) {
+        throw new SqlError(
+            SqlState.INVALID_SCHEMA_NAME,
+            "schema \"%s\" does not exist".formatted(schemas.getFirst()));
+      }
+      boolean any = false;
+      for (String schema : schemas) {
+        if (!any) {
+          any = in(catalog.schema(schema), name.getLast(), deferred, catalog, found);
+        }
+      }
+      if (!any) {
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT,
+            "constraint \"%s\" does not exist".formatted(name.getLast()));
+      }
+    }
+    return found;
+  }
+
+  private static boolean in(
+      @Nullable SchemaDescriptor schema,
+      String name,
+      boolean deferred,
+      CatalogSnapshot catalog,
+      List<Integer> found) {
+    boolean any = false;
+    boolean fixed = false;
+    for (var descriptor : catalog.all()) {
+      if (schema == null
+          || !(descriptor instanceof TableDescriptor table)
+          || table.schema() != schema.id()) {
+        continue;
+      }
+      List<Deferrable> constraints = new ArrayList<>(table.foreignKeys());
+      constraints.addAll(Lists.filter(table.indexes(), IndexDescriptor::constraint));
+      constraints.addAll(Lists.filter(table.triggers(), TriggerDescriptor::constraint));
+      for (Deferrable each : Lists.filter(constraints, each -> each.name().equals(name))) {
+        any = true;
+        fixed |= !each.deferrable();
+        if (each.deferrable()) {
+          catalog
+              .partitions()
+              .subtree(table)
+              .forEach(member ->
+                  found.add(catalog.partitions().counterpart(member, table.id(), each.id())));
+        }
+      }
+      boolean other = table.checks().stream().anyMatch(check -> check.name().equals(name));
+      any |= other;
+      fixed |= other;
+    }
+    if (fixed && deferred) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE, "constraint \"%s\" is not deferrable".formatted(name));
+    }
+    return any;
+  }
+}

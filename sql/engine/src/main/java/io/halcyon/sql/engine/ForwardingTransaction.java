@@ -1,0 +1,166 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction over another one: what is not overridden is passed on as it is. Owned by one
+/// thread at a time, except {@link #cancel}.
+abstract class ForwardingTransaction implements StorageTransaction {
+  protected final StorageTransaction inner;
+
+  ForwardingTransaction(StorageTransaction inner) {
+    this.inner = inner;
+  }
+
+  @Override
+  public long swapSnapshot(long to) {
+    return inner.swapSnapshot(to);
+  }
+
+  @Override
+  public void newSnapshot() {
+    inner.newSnapshot();
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return inner.peek(keys);
+  }
+
+  @Override
+  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+    return inner.knownToShardsUpTo(start, end);
+  }
+
+  @Override
+  public void advance(long timestamp) {
+    inner.advance(timestamp);
+  }
+
+  @Override
+  public void relyOn(KeyRange keys, long until) {
+    inner.relyOn(keys, until);
+  }
+
+  @Override
+  public void lockTimeout(LongSupplier millis) {
+    inner.lockTimeout(millis);
+  }
+
+  @Override
+  public boolean validateReads(boolean always) {
+    return inner.validateReads(always);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    inner.put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    inner.delete(key);
+  }
+
+  @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    inner.derive(key, value);
+  }
+
+  @Override
+  public void putFor(byte[] key, byte[] value, Duration life) {
+    inner.putFor(key, value, life);
+  }
+
+  @Override
+  public void savepoint(String name) {
+    inner.savepoint(name);
+  }
+
+  @Override
+  public void rollbackTo(String name) {
+    inner.rollbackTo(name);
+  }
+
+  @Override
+  public void release(String name) {
+    inner.release(name);
+  }
+
+  @Override
+  public long readTimestamp() {
+    return inner.readTimestamp();
+  }
+
+  @Override
+  public Supplier<Traffic> meter() {
+    return inner.meter();
+  }
+
+  @Override
+  public void cancel() {
+    inner.cancel();
+  }
+
+  @Override
+  public void resume() {
+    inner.resume();
+  }
+
+  @Override
+  public boolean hasValuesApart() {
+    return inner.hasValuesApart();
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    inner.putKeepingKeys(key, value);
+  }
+
+  @Override
+  public byte[] patchAnswer() {
+    return inner.patchAnswer();
+  }
+
+  @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    inner.prefetch(reads, locks);
+  }
+
+  @Override
+  public void endPrefetch() {
+    inner.endPrefetch();
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return inner.hasLockModes();
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    inner.upgradeLocks(keys);
+  }
+
+  @Override
+  public void requireWritable(long keys) {
+    inner.requireWritable(keys);
+  }
+
+  @Override
+  public long spillBytes() {
+    return inner.spillBytes();
+  }
+
+  @Override
+  public DiskMap diskMap() {
+    return inner.diskMap();
+  }
+}

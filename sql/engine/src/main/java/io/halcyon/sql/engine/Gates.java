@@ -1,0 +1,126 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// Locks of the gates of tables, kept by transactions of their own: so they can be given back
+/// early, be taken by another thread, and add no shard to a commit. They may be lost at any time;
+/// they decide who waits, never who is right (docs/adr/0048).
+///
+/// A table has two gates. All its users share the one that has the table's id; its writers also
+/// share its {@linkplain #ofWriters write gate}.
+///
+/// Owned by one thread at a time.
+final class Gates implements AutoCloseable {
+  /// How often one who waits is asked whether to go on.
+  private static final Duration SLICE = Duration.ofMillis(50);
+
+  private final Storage storage;
+  private final LockStrength strength;
+  private final List<StorageTransaction> keepers = new ArrayList<>();
+  private final Set<Integer> held = new HashSet<>();
+
+  Gates(Storage storage, LockStrength strength) {
+    this.storage = storage;
+    this.strength = strength;
+  }
+
+  /// Returns the write gates of tables.
+  static List<Integer> ofWriters(List<Integer> tables) {
+    return Lists.map(tables, table -> -table);
+  }
+
+  static boolean isOfWriters(int gate) {
+    return gate < 0;
+  }
+
+  static int table(int gate) {
+    return Math.abs(gate);
+  }
+
+  static List<Integer> tables(Collection<Integer> gates) {
+    return gates.stream().map(Gates::table).distinct().toList();
+  }
+
+  boolean holds(Collection<Integer> tables) {
+    return held.containsAll(tables);
+  }
+
+  /// Takes those that are free, and returns the others.
+  List<Integer> takeFree(Collection<Integer> tables) {
+    List<Integer> wanted = tables.stream().filter(table -> !held.contains(table)).toList();
+    if (wanted.isEmpty()) {
+      return wanted;
+    }
+    List<byte[]> gates = wanted.stream().map(LeaseStore::gate).toList();
+    boolean[] skipped = keeper().lock(gates, strength, LockWait.SKIP).skipped();
+    List<Integer> others = new ArrayList<>();
+    for (int i = 0; i < skipped.length; i++) {
+      (skipped[i] ? others : held).add(wanted.get(i));
+    }
+    return others;
+  }
+
+  /// Takes all, and waits for them as long as `goOn` says so; returns whether it has them.
+  boolean take(Collection<Integer> tables, BooleanSupplier goOn) {
+    for (int table : takeFree(tables)) {
+      // One that waits holds nothing, so that none of them is ever the victim of a deadlock.
+      StorageTransaction keeper = keeper();
+      while (!await(keeper, table)) {
+        if (!goOn.getAsBoolean()) {
+          keeper.rollback();
+          return false;
+        }
+      }
+      held.add(table);
+    }
+    return true;
+  }
+
+  private boolean await(StorageTransaction keeper, int table) {
+    try {
+      var _ = keeper.lock(List.of(LeaseStore.gate(table)), strength, LockWait.WAIT);
+      return true;
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.LockNotAvailable) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Keeps what others of the same strength have taken, which have none then.
+  void takeOver(Gates others) {
+    keepers.addAll(others.keepers);
+    held.addAll(others.held);
+    others.keepers.clear();
+    others.held.clear();
+  }
+
+  private StorageTransaction keeper() {
+    StorageTransaction keeper = storage.keeper(SLICE);
+    keepers.add(keeper);
+    return keeper;
+  }
+
+  /// Gives all back; they may be taken again.
+  @Override
+  public void close() {
+    keepers.forEach(StorageTransaction::rollback);
+    keepers.clear();
+    held.clear();
+  }
+}

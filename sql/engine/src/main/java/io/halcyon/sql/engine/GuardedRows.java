@@ -1,0 +1,60 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Rows whose failures are errors of SQL.
+record GuardedRows(
+    StoredSession session, EngineTransaction now, Callers.Caller statement, Rows rows)
+    implements Rows {
+  @Override
+  public List<OutputColumn> columns() {
+    return rows.columns();
+  }
+
+  /// Wraps null, which a supplier may not give.
+  private record Next(@Nullable Batch batch) {}
+
+  @Override
+  public @Nullable Batch next() {
+    return next(Long.MAX_VALUE);
+  }
+
+  @Override
+  public @Nullable Batch next(long wanted) {
+    return resumed(() -> new Next(rows.next(wanted))).batch();
+  }
+
+  @Override
+  public boolean detachFromTables() {
+    return resumed(rows::detachFromTables);
+  }
+
+  private <T> T resumed(Supplier<T> work) {
+    return session.guarded(() -> {
+      session.resumes(statement.context());
+      return now.callers().run(statement, work);
+    });
+  }
+
+  @Override
+  public String tag(long returned) {
+    return rows.tag(returned);
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+
+  @Override
+  public void takeSnapshot() {
+    // Any read will do: the first one gives a statement its snapshot.
+    var _ = session.guarded(() -> CatalogStore.peekVersion(now.storage()));
+  }
+}

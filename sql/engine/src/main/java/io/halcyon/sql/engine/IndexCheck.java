@@ -1,0 +1,40 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.table.IndexEntries;
+
+/// `bt_index_check`: compares an index with its table, both as they are committed now.
+record IndexCheck(StoredEngine engine, int database, StoredServices services) {
+  /// @throws SqlError if they differ, or the user does not own the table
+  void run(long oid, Authority authority) {
+    EngineTransaction look = engine.lookWithoutLease(database);
+    try {
+      CatalogSnapshot committed = look.snapshot();
+      TableDescriptor table = SystemTexts.tableOfIndex(oid, committed);
+      if (table == null) {
+        throw new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "\"%s\" is not a committed index".formatted(services.relationName(oid)));
+      }
+      authority.requireOwner(table.id());
+      int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
+      SessionContext sealed = SealedCalls.of(committed, table, services::memory);
+      new IndexEntries(
+              look.layout(table.id()),
+              index,
+              committed.schemaName(table.schema()),
+              Executor.contextWithoutTables(sealed))
+          .check(look.storage(), services::requireNotCancelled);
+    } finally {
+      look.end();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the triggers of a view for the rows that a change is about
+/// (docs/internals/catalog-and-ddl.md#views). Owned by the session's thread.
+final class InsteadRunner {
+  private final BoundChange change;
+  private final EvaluationContext context;
+  private final ViewDescriptor view;
+  private final String schema;
+  private final List<OutputColumn> columns;
+  private final Event event;
+  private final List<TriggerDescriptor> triggers;
+
+  InsteadRunner(BoundChange change, EngineTransaction transaction, EvaluationContext context) {
+    RelationDescriptor relation = change.target().relation();
+    this.change = change;
+    this.context = context;
+    this.view =
+        (ViewDescriptor) Objects.requireNonNull(transaction.snapshot().find((int) relation.id()));
+    this.schema = relation.schema();
+    this.columns = relation.outputs();
+    this.event =
+        switch (change) {
+          case BoundChange.Insert _ -> Event.INSERT;
+          case BoundChange.Update _ -> Event.UPDATE;
+          case BoundChange.Delete _ -> Event.DELETE;
+          case BoundChange.Merge _ ->
+              throw new IllegalArgumentException("no MERGE goes into a view");
+        };
+    this.triggers = transaction.changes().asReplica() ? List.of() : view.insteadOf(event);
+  }
+
+  /// Has some rows of the change's source dealt with.
+  ///
+  /// @return what `RETURNING` is over: the rows as the triggers have given them back, and what the
+  ///   source has beside
+  Batch run(Batch source) {
+    List<@Nullable Vector> values = values(source);
+    List<@Nullable Object[]> done = new ArrayList<>();
+    int[] kept = new int[source.size()];
+    for (int row = 0; row < source.size(); row++) {
+      @Nullable Object[] old = event == Event.INSERT ? null : row(source.columns(), row);
+      @Nullable Object[] result = fire(old, event == Event.DELETE ? null : row(values, row));
+      if (result != null) {
+        kept[done.size()] = row;
+        done.add(result);
+      }
+    }
+    Batch rows = Batches.of(done, columns);
+    if (event == Event.INSERT) {
+      return rows;
+    }
+    Batch beside =
+        new Batch(source.size(), source.columns().subList(columns.size(), source.columns().size()));
+    return Batches.beside(rows, beside.select(kept, done.size()));
+  }
+
+  /// Returns what the columns are to be; null for NULLs.
+  private List<@Nullable Vector> values(Batch source) {
+    List<@Nullable Vector> values = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      BoundExpression value =
+          switch (change) {
+            case BoundChange.Insert insert -> insert.values().get(i);
+            case BoundChange.Update update -> update.assignments().get(i);
+            default -> null;
+          };
+      values.add(
+          value != null
+              ? CompiledExpression.folded(value, source.columns().size(), context)
+                  .evaluate(source, context)
+              : event == Event.UPDATE ? source.columns().get(i) : null);
+    }
+    return values;
+  }
+
+  private @Nullable Object[] row(List<? extends @Nullable Vector> vectors, int row) {
+    @Nullable Object[] values = new @Nullable Object[columns.size()];
+    for (int i = 0; i < values.length; i++) {
+      Vector vector = vectors.get(i);
+      values[i] = vector == null ? null : vector.get(row);
+    }
+    return values;
+  }
+
+  /// Each trigger gets the new row from the one before; null means that the row does not count.
+  private @Nullable Object @Nullable [] fire(
+      @Nullable Object @Nullable [] old, @Nullable Object @Nullable [] first) {
+    @Nullable Object[] now = first;
+    for (TriggerDescriptor trigger : triggers) {
+      var firing =
+          new Firing(
+              trigger, event, view, columns, schema, old, now, Firing.Transitions.NONE, null);
+      Object given =
+          context
+              .session()
+              .services()
+              .call(trigger.function(), List.of(), new @Nullable Object[0], firing);
+      if (given == null) {
+        return null;
+      }
+      now = event == Event.DELETE ? null : (Object[]) given;
+    }
+    return event == Event.DELETE ? old : now;
+  }
+}

@@ -1,0 +1,308 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.table.RowWork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Carries a job on for as long as it has its lease (docs/adr/0050).
+///
+/// The statement is run twice. The first time is a *rehearsal*, which is rolled back and tells what
+/// is to be done with the rows. When an {@link OnlinePass} has done that, the statement is run for
+/// good, in a short transaction that takes the draft over and ends the job. So all that a job needs
+/// to know of its statement is the text, and whatever else has changed in the catalog meanwhile is
+/// heeded. Owned by one thread.
+final class JobAttempt implements AutoCloseable {
+  /// How often the work may be begun anew, and how often its last transaction may lose.
+  private static final int BEGINNINGS_MAX = 5;
+
+  private static final int LOSSES_MAX = 30;
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  private final StoredEngine engine;
+  private final JobLease lease;
+  private final Runnable working;
+  private final Patience patience;
+  private final Statement statement;
+  private final SessionContext asker;
+  private final int database;
+  private final List<Integer> positions;
+  private final List<StoredServices> served = new ArrayList<>();
+
+  /// What was done so far is of no use: its tables are others by now, or it is too old.
+  private static final class Outdated extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Outdated(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  /// @param digest of the work, in the catalog before
+  private record Rehearsal(RowWork work, String digest) {}
+
+  /// @param working called now and then; may throw
+  JobAttempt(StoredEngine engine, JobLease lease, Runnable working) {
+    Job job = lease.job();
+    BooleanSupplier ends =
+        () -> {
+          working.run();
+          lease.requireHeld();
+          return false;
+        };
+    this.engine = engine;
+    this.lease = lease;
+    this.asker = job.asker().session();
+    this.database = job.asker().databaseId();
+    this.patience = Patience.of(asker.services(), engine.clock(), ends);
+    this.working = patience::requireUncancelled;
+    this.statement = Parser.parse(job.statement()).getFirst();
+    this.positions = new ArrayList<>(lease.run().positions());
+  }
+
+  /// Returns when the job has succeeded.
+  ///
+  /// @throws SqlError if the statement fails; 40001 if it has only been interrupted
+  /// @throws HalcyonException likewise, by its failure
+  /// @throws JobLease.Lost if the job is not this one's any more
+  void run() {
+    JobRun.Checkpoint from = engine.storage().boundsLoads() ? lease.run().checkpoint() : null;
+    if (from == null) {
+      awaitTurn();
+    }
+    for (int beginnings = 1; ; beginnings++) {
+      try {
+        runFrom(from);
+        return;
+      } catch (Outdated e) {
+        if (beginnings == BEGINNINGS_MAX) {
+          throw new SqlError(
+                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "schema change job %d failed after repeated attempts".formatted(lease.job().id()))
+              .withDetail("The last time, " + e.getMessage() + ".")
+              .withHint(
+                  "No changes were applied. Retry when the table has less concurrent activity.");
+        }
+        from = null;
+      }
+    }
+  }
+
+  private void awaitTurn() {
+    Runnable waiting = patience.begin();
+    while (engine.storage().look(transaction -> JobStore.holdsBack(transaction, lease.job()))) {
+      waiting.run();
+      Patience.pause(PAUSE);
+    }
+  }
+
+  private void runFrom(JobRun.@Nullable Checkpoint from) {
+    Rehearsal rehearsal = rehearse();
+    if (rehearsal == null) {
+      commit(null, null);
+      return;
+    }
+    JobRun.Checkpoint usable = from != null && from.work().equals(rehearsal.digest()) ? from : null;
+    if (usable != null) {
+      lease.renew(transaction -> kept(transaction, usable));
+    }
+    try (OnlinePass pass =
+        new OnlinePass(
+            engine,
+            rehearsal.work(),
+            served(rehearsal.work()::catalog),
+            usable,
+            lease::until,
+            working)) {
+      finish(rehearsal, pass);
+    } catch (HalcyonException e) {
+      throw e.failure() instanceof Failure.OutOfRange
+          ? new Outdated("the changes that it needed were garbage collected, or too many")
+          : e;
+    } catch (SqlError e) {
+      // Rows of another schema may seem wrong.
+      requireCurrent(rehearsal, engine.catalog());
+      throw e;
+    }
+  }
+
+  /// Returns null if there is nothing to be done beside a transaction by now.
+  private @Nullable Rehearsal rehearse() {
+    EngineTransaction transaction = begin();
+    try {
+      CatalogSnapshot before = transaction.snapshot();
+      SchemaRunner runner = new SchemaRunner(engine, transaction, statement);
+      RowWork work = runner.change(served(transaction::snapshot), true, positions()).work();
+      return work != null && runner.isOnline(work)
+          ? new Rehearsal(work, work.digest(before))
+          : null;
+    } finally {
+      transaction.end();
+    }
+  }
+
+  private void finish(Rehearsal rehearsal, OnlinePass pass) {
+    for (int losses = 0; ; ) {
+      while (pass.hasParts() || isPaused()) {
+        if (isPaused()) {
+          Patience.pause(PAUSE);
+          pass.catchUp();
+        } else {
+          pass.nextPart();
+        }
+        save(rehearsal, pass);
+      }
+      try {
+        commit(rehearsal, pass);
+        return;
+      } catch (HalcyonException | SqlError e) {
+        SqlError error = e instanceof HalcyonException failed ? Failed.of(failed) : (SqlError) e;
+        if (!pass.isSound()
+            || !error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
+            || ++losses == LOSSES_MAX) {
+          throw e;
+        }
+        Patience.pause(PAUSE.multipliedBy(losses - 1));
+        save(rehearsal, pass);
+      }
+    }
+  }
+
+  private boolean isPaused() {
+    working.run();
+    return lease.job().state() == Job.State.PAUSED;
+  }
+
+  private void save(Rehearsal rehearsal, OnlinePass pass) {
+    requireCurrent(rehearsal, engine.catalog());
+    lease.renew(transaction ->
+        kept(transaction, pass.checkpoint(rehearsal.digest(), transaction.readTimestamp())));
+  }
+
+  private JobRun kept(StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
+    for (int draft : checkpoint.drafts()) {
+      if (!StorageNumbers.keep(transaction, draft)) {
+        throw new Outdated("its backfill was abandoned");
+      }
+    }
+    return lease.run().reached(checkpoint, positions);
+  }
+
+  private static void requireCurrent(Rehearsal rehearsal, CatalogSnapshot committed) {
+    if (!rehearsal.work().digest(committed).equals(rehearsal.digest())) {
+      throw new Outdated("another statement changed its table");
+    }
+  }
+
+  /// Runs the statement for good; both are null, or neither.
+  private void commit(@Nullable Rehearsal rehearsal, @Nullable OnlinePass pass) {
+    EngineTransaction transaction = begin();
+    try {
+      if (rehearsal != null && pass != null) {
+        awaitRoom(transaction, rehearsal, pass);
+      }
+      Job job = lease.held(transaction.storage());
+      if (pass != null && job.state() == Job.State.PAUSED) {
+        throw new SqlError(SqlState.SERIALIZATION_FAILURE, "the job is paused");
+      }
+      CatalogSnapshot before = transaction.snapshot();
+      SessionContext session = served(transaction::snapshot);
+      SchemaRunner runner = new SchemaRunner(engine, transaction, statement);
+      Schema.Changed changed = runner.change(session, true, positions());
+      RowWork work = changed.work();
+      if (rehearsal != null && work != null && !work.digest(before).equals(rehearsal.digest())) {
+        throw new Outdated("its names now resolve to different objects");
+      }
+      runner.complete(before, changed, pass, session);
+      JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
+      var _ = transaction.commit(Long.MAX_VALUE);
+      engine.upkeep().changed(transaction.changes().counts());
+    } catch (HalcyonException e) {
+      // Writers have waited all that time: it is not tried again.
+      if (e.failure() instanceof Failure.TxnEnded) {
+        throw Failed.of(e);
+      }
+      throw e;
+    } finally {
+      transaction.end();
+    }
+  }
+
+  private void awaitRoom(EngineTransaction transaction, Rehearsal rehearsal, OnlinePass pass) {
+    try {
+      new SchemaRunner(engine, transaction, statement)
+          .keepOthersAway(
+              rehearsal.work().tables(),
+              () -> {
+                pass.catchUp();
+                save(rehearsal, pass);
+              });
+    } catch (HalcyonException e) {
+      // A job may wait for longer than a transaction lives.
+      if (e.failure() instanceof Failure.TxnEnded) {
+        throw new SqlError(
+            SqlState.SERIALIZATION_FAILURE, "other transactions kept using the table");
+      }
+      throw e;
+    }
+  }
+
+  private EngineTransaction begin() {
+    return engine.begin(
+        database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> patience);
+  }
+
+  /// The sequences of one run of the statement are those of the one before.
+  private IntSupplier positions() {
+    AtomicInteger taken = new AtomicInteger();
+    return () -> {
+      if (taken.get() == positions.size()) {
+        positions.add(StorageNumbers.ofPosition(engine.storage()));
+      }
+      return positions.get(taken.getAndIncrement());
+    };
+  }
+
+  /// Returns the asker's session, in which names mean what they do in a catalog.
+  private SessionContext served(Supplier<CatalogSnapshot> catalog) {
+    StoredServices services = new StoredServices(engine, database, patience.cancelled());
+    services.within(
+        asker.services(),
+        () -> new CatalogView(catalog.get(), asker.searchPath(), SystemTables.byName()),
+        Authority.of(catalog.get(), asker),
+        () -> {},
+        SessionServices.NONE::snapshot);
+    served.add(services);
+    return asker.with(services);
+  }
+
+  /// Gives back advisory locks that its expressions have taken.
+  @Override
+  public void close() {
+    served.forEach(services -> services.locks().close());
+  }
+}

@@ -1,0 +1,211 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.RowWork;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The right to carry a job on, until a timestamp. A thread of its own renews it, and learns
+/// thereby whether the job was paused or cancelled. No clock is trusted: the owner writes nothing
+/// above that timestamp, and nobody takes over before it. Thread-safe.
+final class JobLease implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(JobLease.class);
+  private static final int RENEWALS = 6;
+
+  /// After so many takeovers without progress a job is given up: it may be what kills its routers.
+  private static final int SETBACKS_MAX = 10;
+
+  private final Storage storage;
+  private final Duration length;
+  private final long owner;
+  private final CountDownLatch over = new CountDownLatch(1);
+
+  // Written under this object's lock, as they are stored.
+  private volatile Job job;
+  private volatile JobRun run;
+  private volatile boolean lost;
+
+  /// The job is another's by now, or has ended.
+  static final class Lost extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Lost() {
+      super("the job's lease has passed to another process", null, false, false);
+    }
+  }
+
+  private record Held(Job job, JobRun run) {}
+
+  private JobLease(Storage storage, Duration length, Held held) {
+    this.storage = storage;
+    this.length = length;
+    this.owner = held.job().owner();
+    this.job = held.job();
+    this.run = held.run();
+  }
+
+  /// Stores a new job, and returns its lease.
+  static JobLease ofNew(
+      Storage storage, Duration length, String statement, RowWork work, Job.Asker asker) {
+    Held held =
+        storage.transact(transaction -> {
+          Job job =
+              new Job(
+                  JobStore.takeId(transaction),
+                  statement,
+                  work.after().name(),
+                  new Job.Reach(work.after().id(), work.tables()),
+                  asker,
+                  Job.State.RUNNING,
+                  Randomness.identity(),
+                  0,
+                  null);
+          JobStore.put(transaction, job);
+          return new Held(job, leased(transaction, job, JobRun.FIRST, length));
+        });
+    return new JobLease(storage, length, held).kept();
+  }
+
+  /// Takes a job over whose lease has passed; null if it has not, or the job has ended.
+  static @Nullable JobLease takeOver(Storage storage, Duration length, int id) {
+    return storage
+        .transact(transaction -> takeOver(transaction, length, id))
+        .map(held -> new JobLease(storage, length, held).kept())
+        .orElse(null);
+  }
+
+  private static Optional<Held> takeOver(StorageTransaction transaction, Duration length, int id) {
+    Job job = JobStore.job(transaction, id);
+    JobRun run = JobStore.run(transaction, id);
+    if (run == null || run.until() >= transaction.readTimestamp()) {
+      return Optional.empty();
+    }
+    if (job != null && job.end() == null) {
+      if (run.setbacks() < SETBACKS_MAX) {
+        Job taken = job.takenOverBy(Randomness.identity());
+        JobStore.put(transaction, taken);
+        return Optional.of(new Held(taken, leased(transaction, taken, run.setBack(), length)));
+      }
+      SqlError stuck =
+          new SqlError(
+                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "schema change job %d was interrupted repeatedly without making progress"
+                      .formatted(id))
+              .withDetail(run.trouble())
+              .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
+      JobStore.end(transaction, job, run.rows(), stuck);
+    }
+    JobStore.removeRun(transaction, id);
+    return Optional.empty();
+  }
+
+  private static JobRun leased(
+      StorageTransaction transaction, Job job, JobRun run, Duration length) {
+    JobRun leased =
+        run.leasedUntil(transaction.readTimestamp() + HlcTimestamp.packMillis(length.toMillis()));
+    JobStore.putRun(transaction, job.id(), leased);
+    return leased;
+  }
+
+  private JobLease kept() {
+    Thread.ofVirtual().name("halcyon-sql-job-lease").start(this::keep);
+    return this;
+  }
+
+  private void keep() {
+    try {
+      while (!lost && !over.await(length.toMillis() / RENEWALS, TimeUnit.MILLISECONDS)) {
+        try {
+          renew(_ -> run);
+        } catch (HalcyonException | Lost e) {
+          // There are more tries before it passes; the owner asks whether it is lost.
+          log.atDebug().addKeyValue("problem", e.getMessage()).log("a job's lease was not renewed");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  Job job() {
+    return job;
+  }
+
+  JobRun run() {
+    return run;
+  }
+
+  /// Returns the greatest timestamp at which the owner may write.
+  long until() {
+    return run.until();
+  }
+
+  /// @throws Lost if that is known
+  void requireHeld() {
+    if (lost) {
+      throw new Lost();
+    }
+  }
+
+  /// Returns the job as a transaction sees it, which commits only if it stays so.
+  ///
+  /// @throws Lost if it is not this owner's there
+  Job held(StorageTransaction transaction) {
+    Job stored = JobStore.job(transaction, job.id());
+    if (stored == null || stored.owner() != owner || stored.end() != null) {
+      lost = true;
+      throw new Lost();
+    }
+    return stored;
+  }
+
+  /// Renews the lease, and stores how far the job is.
+  ///
+  /// @param next returns that, in the transaction that stores it
+  /// @throws Lost if it is too late
+  synchronized void renew(Function<StorageTransaction, JobRun> next) {
+    Held held =
+        storage.transact(transaction -> {
+          Job stored = held(transaction);
+          return new Held(stored, leased(transaction, stored, next.apply(transaction), length));
+        });
+    job = held.job();
+    run = held.run();
+  }
+
+  /// Ends the job without effect.
+  ///
+  /// @throws Lost if it is too late
+  synchronized void fail(SqlError problem) {
+    storage.change(transaction -> {
+      JobStore.end(transaction, held(transaction), run.rows(), problem);
+      JobStore.removeRun(transaction, job.id());
+    });
+  }
+
+  /// The job has succeeded.
+  synchronized void tidy() {
+    storage.change(transaction -> JobStore.removeRun(transaction, job.id()));
+  }
+
+  /// Lets the lease pass: what was sent under it may still arrive until then.
+  @Override
+  public void close() {
+    over.countDown();
+  }
+}

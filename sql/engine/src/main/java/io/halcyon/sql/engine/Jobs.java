@@ -1,0 +1,307 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.RowWork;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Changes of the schema that go through many rows, and outlast transactions, sessions and
+/// processes (docs/adr/0050). The session that has asked for one carries it on itself as long as it
+/// can, and waits for its end whoever does. Every process looks now and then for those whose lease
+/// has passed.
+///
+/// Thread-safe.
+public final class Jobs implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Jobs.class);
+
+  /// How often one looks who waits for a job, and how often in a row in vain.
+  private static final Duration LOOK = Duration.ofMillis(250);
+
+  private static final int FAILED_LOOKS_MAX = 5;
+
+  /// So often within the length of a lease each process looks for jobs.
+  private static final int SEARCHES = 3;
+
+  private final StoredEngine engine;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  Jobs(StoredEngine engine) {
+    this.engine = engine;
+  }
+
+  /// Begins to carry on the jobs of processes that have ended, and to see to the upkeep. Never
+  /// blocks.
+  public void start() {
+    Thread.ofVirtual().name("halcyon-sql-jobs").start(this::search);
+  }
+
+  private void search() {
+    try {
+      while (!closed.await(length().toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
+        try {
+          adoptOrphans();
+          engine.upkeep().removeUnusedIfIdle();
+        } catch (HalcyonException | SqlError e) {
+          log.atDebug()
+              .addKeyValue("problem", e.getMessage())
+              .log("jobs and unused keys could not be looked for");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void adoptOrphans() {
+    if (!storage().mayHave(JobStore.runsPrefix())) {
+      return;
+    }
+    for (int id : storage().look(JobStore::runs).keySet()) {
+      JobLease lease = JobLease.takeOver(storage(), length(), id);
+      if (lease != null) {
+        carryOnInBackground(lease);
+      }
+    }
+  }
+
+  /// Runs a statement as a job, and returns when that has succeeded.
+  ///
+  /// @param work that it has come to just now
+  /// @param cancelled whether it is to be given up
+  /// @throws SqlError if it has not; 57P01 or 40003 if it still may
+  void run(Statement statement, RowWork work, Job.Asker asker, BooleanSupplier cancelled) {
+    JobLease lease = JobLease.ofNew(storage(), length(), Printer.print(statement), work, asker);
+    int id = lease.job().id();
+    carryOn(lease, cancelled);
+    for (int failed = 0; ; Patience.pause(LOOK)) {
+      if (isClosed()) {
+        throw goesOn(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
+      }
+      try {
+        if (hasSucceeded(id, cancelled)) {
+          return;
+        }
+        failed = 0;
+      } catch (HalcyonException e) {
+        boolean lost = Failed.of(e).sqlState().equals(SqlState.SERIALIZATION_FAILURE);
+        if (!lost && ++failed == FAILED_LOOKS_MAX) {
+          throw goesOn(id, SqlState.STATEMENT_COMPLETION_UNKNOWN, e.failure().message());
+        }
+      }
+    }
+  }
+
+  /// Stores a job that no session waits for, and runs it on a thread of its own.
+  ///
+  /// @param work names its tables
+  void startInBackground(String statement, RowWork work, Job.Asker asker) {
+    carryOnInBackground(JobLease.ofNew(storage(), length(), statement, work, asker));
+  }
+
+  private void carryOnInBackground(JobLease lease) {
+    Thread.ofVirtual()
+        .name("halcyon-sql-job-" + lease.job().id())
+        .start(() -> carryOn(lease, () -> false));
+  }
+
+  private static SqlError goesOn(int id, String state, String why) {
+    return new SqlError(state, "job %d continues in the background: %s".formatted(id, why))
+        .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
+  }
+
+  /// Looks at a job, and helps it on if nobody does.
+  ///
+  /// @throws SqlError what it has failed with
+  private boolean hasSucceeded(int id, BooleanSupplier cancelled) {
+    if (cancelled.getAsBoolean()) {
+      storage()
+          .change(transaction ->
+              cancel(
+                  transaction,
+                  required(transaction, id),
+                  "canceling statement due to user request"));
+    }
+    Job.End end = storage().look(transaction -> required(transaction, id)).end();
+    if (end == null) {
+      JobLease lease = JobLease.takeOver(storage(), length(), id);
+      if (lease != null) {
+        carryOn(lease, cancelled);
+      }
+      return false;
+    }
+    Job.Problem problem = end.problem();
+    if (problem != null) {
+      throw problem.error();
+    }
+    return true;
+  }
+
+  /// Returns when the job has ended, or is somebody's to take over.
+  private void carryOn(JobLease lease, BooleanSupplier cancelled) {
+    Job job = lease.job();
+    log.atInfo()
+        .addKeyValue("job", job.id())
+        .addKeyValue("table", job.table())
+        .addKeyValue("rows", lease.run().rows())
+        .log(job.resumed() == 0 ? "job begun" : "job taken over");
+    try (lease) {
+      SqlError problem = attempt(lease, cancelled);
+      if (problem == null) {
+        lease.tidy();
+      } else if (isPassing(problem)) {
+        lease.renew(_ -> lease.run().troubledBy(problem.message()));
+      } else {
+        lease.fail(problem);
+      }
+      // Not the message, which may tell of rows.
+      log.atInfo()
+          .addKeyValue("job", job.id())
+          .addKeyValue(
+              "sqlstate", problem == null ? SqlState.SUCCESSFUL_COMPLETION : problem.sqlState())
+          .log(problem != null && isPassing(problem) ? "job interrupted" : "job ended");
+    } catch (JobLease.Lost | HalcyonException e) {
+      log.atInfo()
+          .addKeyValue("job", job.id())
+          .addKeyValue("problem", e.getMessage())
+          .log("job left to others");
+    }
+  }
+
+  /// Returns null if the job has succeeded.
+  private @Nullable SqlError attempt(JobLease lease, BooleanSupplier cancelled) {
+    Patience session = new Patience(engine.clock(), cancelled, 0);
+    Runnable working =
+        () -> {
+          if (isClosed()) {
+            throw new JobLease.Lost();
+          }
+          session.requireUncancelled();
+        };
+    try (JobAttempt attempt = new JobAttempt(engine, lease, working)) {
+      attempt.run();
+      return null;
+    } catch (SqlError e) {
+      return e;
+    } catch (HalcyonException e) {
+      boolean late =
+          e.failure() instanceof Failure.TxnEnded
+              || e.failure() instanceof Failure.DeadlineExceeded
+              || e.failure() instanceof Failure.RetryWindowPassed
+              || e.failure() instanceof Failure.ClockSkew;
+      return late ? new SqlError(SqlState.CANNOT_CONNECT_NOW, e.failure().message()) : Failed.of(e);
+    }
+  }
+
+  /// Returns whether a problem is the cluster's, not the statement's.
+  private static boolean isPassing(SqlError problem) {
+    return problem.sqlState().startsWith("40")
+        || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
+        || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);
+  }
+
+  /// `PAUSE JOB`, `RESUME JOB`, `CANCEL JOB`: at once, whatever becomes of the session's
+  /// transaction.
+  ///
+  /// @throws SqlError 42704 if the user knows of no such job, 55000 if it has ended
+  void control(MaintenanceStatement.ControlJob order, Authority user, String name) {
+    storage()
+        .change(transaction -> {
+          Job job = required(transaction, order.job());
+          if (!concerns(job, user, name)) {
+            throw noJob(order.job());
+          }
+          if (job.end() != null) {
+            throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "job %d has ended already".formatted(job.id()));
+          }
+          switch (order.command()) {
+            case PAUSE -> JobStore.put(transaction, job.in(Job.State.PAUSED));
+            case RESUME -> JobStore.put(transaction, job.in(Job.State.RUNNING));
+            case CANCEL ->
+                cancel(transaction, job, "job %d was canceled by %s".formatted(job.id(), name));
+          }
+        });
+  }
+
+  /// Its run is left for whoever finds that its lease has passed: to remove it might lose to a
+  /// renewal.
+  private void cancel(StorageTransaction transaction, Job job, String message) {
+    if (job.end() == null) {
+      long rows =
+          storage()
+              .look(apart -> Optional.ofNullable(JobStore.run(apart, job.id())))
+              .map(JobRun::rows)
+              .orElse(0L);
+      JobStore.end(transaction, job, rows, new SqlError(SqlState.QUERY_CANCELED, message));
+    }
+  }
+
+  /// Returns the jobs that a user has asked for; all to a superuser.
+  List<JobReport> reports(Authority user, String name) {
+    return storage()
+        .look(transaction -> {
+          Map<Integer, JobRun> runs = JobStore.runs(transaction);
+          return JobStore.jobs(transaction).stream()
+              .filter(job -> concerns(job, user, name))
+              .map(job -> new JobReport(job, job.end() == null ? runs.get(job.id()) : null))
+              .toList();
+        });
+  }
+
+  private static boolean concerns(Job job, Authority user, String name) {
+    return user.isSuperuser() || job.asker().user().equals(name);
+  }
+
+  private static Job required(StorageTransaction transaction, int id) {
+    Job job = JobStore.job(transaction, id);
+    if (job == null) {
+      throw noJob(id);
+    }
+    return job;
+  }
+
+  private static SqlError noJob(int id) {
+    return new SqlError(SqlState.UNDEFINED_OBJECT, "job %d does not exist".formatted(id))
+        .withHint("SHOW JOBS lists them.");
+  }
+
+  private Storage storage() {
+    return engine.storage();
+  }
+
+  private Duration length() {
+    return engine.config().jobLease();
+  }
+
+  private boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  /// Leaves this process's jobs to others. Never blocks.
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

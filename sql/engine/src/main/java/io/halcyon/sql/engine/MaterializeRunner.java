@@ -1,0 +1,112 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.optimizer.PlanCache;
+import io.halcyon.sql.schema.Materializer;
+import io.halcyon.sql.schema.Uses;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `CREATE TABLE AS`, `CREATE` and `REFRESH MATERIALIZED VIEW`.
+///
+/// One that is a transaction by itself reads a snapshot beside that, so that it neither waits for
+/// those who write meanwhile nor loses to them. Within a block, or with other statements in a
+/// message, it reads as any of these does.
+///
+/// @param alone whether the statement is a transaction by itself
+/// @param parameters the values of the statement's
+record MaterializeRunner(
+    StoredEngine engine,
+    EngineTransaction now,
+    MemoryBudget budget,
+    boolean alone,
+    List<@Nullable Object> parameters) {
+  Rows create(PreparedStatement.OfTableAs as, Executor executor, EvaluationContext evaluation) {
+    BoundQuery query = as.query();
+    ChangingStatement own = new ChangingStatement(now, executor, evaluation, as.changes());
+    return run(
+        query,
+        alone && as.changes().isEmpty(),
+        () -> own.open(query),
+        evaluation,
+        rows -> materializer(evaluation).create(as.statement(), query.columns(), rows, evaluation));
+  }
+
+  Rows refresh(PreparedStatement.OfRefresh view, Executor executor, EvaluationContext evaluation) {
+    return run(
+        view.query(),
+        alone,
+        () -> executor.open(view.query(), evaluation),
+        evaluation,
+        rows -> materializer(evaluation).refresh(view.statement(), view.view(), rows, evaluation));
+  }
+
+  private Materializer materializer(EvaluationContext evaluation) {
+    return new Materializer(now, evaluation.session(), engine.storage(), this::load);
+  }
+
+  private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
+    long count = 0;
+    try (RowLoad load = RowLoad.rewriting(now, engine.storage(), table, evaluation)) {
+      for (Batch batch = batches.get(); batch != null; batch = batches.get()) {
+        load.add(batch);
+        count += batch.size();
+      }
+      load.finish();
+    }
+    return count;
+  }
+
+  /// @param within opens the query in the statement's own transaction
+  /// @param storing is handed what opens the query
+  private Rows run(
+      BoundQuery query,
+      boolean mayReadBeside,
+      Supplier<BatchSource> within,
+      EvaluationContext evaluation,
+      Function<Supplier<BatchSource>, Rows> storing) {
+    now.changesSchema();
+    if (!mayReadBeside || Uses.locks(query) || readsTemporary(query)) {
+      return storing.apply(() -> new Unvalidated(now, now.byIsolation(within)));
+    }
+    EngineTransaction beside = engine.lookWithoutLease(now.snapshot().database().id());
+    try {
+      if (beside.snapshot().version() != now.snapshot().version()) {
+        throw SchemaConflicts.changedMeanwhile();
+      }
+      Executor executor = beside.executor(beside.tables(), budget, new PlanCache(null), null);
+      EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
+      return storing.apply(() -> executor.open(query, ofQuery));
+    } finally {
+      beside.storage().rollback();
+    }
+  }
+
+  private boolean readsTemporary(BoundQuery query) {
+    return Uses.of(query).stream()
+        .anyMatch(id -> SchemaDescriptor.isTemporary(now.snapshot().find(id)));
+  }
+
+  /// Rows that are read as the isolation says, though the schema is being changed.
+  private record Unvalidated(EngineTransaction now, BatchSource rows) implements BatchSource {
+    @Override
+    public @Nullable Batch next() {
+      return now.byIsolation(rows::next);
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+}

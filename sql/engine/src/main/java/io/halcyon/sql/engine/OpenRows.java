@@ -1,0 +1,183 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SpillFile;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a statement that are not closed yet, with its memory. They are read from the tables
+/// as they are asked for, until they are *settled*: then what is left of them is read at once, and
+/// kept in memory or in a temporary file.
+///
+/// Owned by the session's thread.
+final class OpenRows implements Rows {
+  private final Rows rows;
+  private final MemoryBudget budget;
+  private final Consumer<OpenRows> onClose;
+  private final Queue<Batch> kept = new ArrayDeque<>();
+  private @Nullable BatchSource spilled;
+  // Told when the rows before it have been taken, and from then on: to go on would leave some out.
+  private @Nullable SqlError failure;
+  private boolean settled;
+  // Whether a function that they call is running.
+  private boolean reading;
+  private boolean held;
+  private boolean closed;
+
+  /// @param budget closed with these
+  OpenRows(Rows rows, MemoryBudget budget, Consumer<OpenRows> onClose) {
+    this.rows = rows;
+    this.budget = budget;
+    this.onClose = onClose;
+  }
+
+  /// As {@link #settle}; but rows that are to be locked are so only when they are fetched.
+  void settleReads() {
+    if (settled || reading) {
+      return;
+    }
+    boolean detached;
+    reading = true;
+    try {
+      detached = rows.detachFromTables();
+    } catch (SqlError e) {
+      failure = e;
+      settled = true;
+      return;
+    } finally {
+      reading = false;
+    }
+    if (!detached) {
+      settle();
+    }
+  }
+
+  /// Reads all that is left. A failure is kept for whoever reads on.
+  void settle() {
+    if (settled || reading) {
+      return;
+    }
+    settled = true;
+    OperatorMemory memory = room();
+    List<SqlType> types = columns().stream().map(OutputColumn::type).toList();
+    SpillFile file = null;
+    try {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        if (file == null && memory.offer(batch, 0)) {
+          kept.add(batch);
+        } else if (memory.canSpill(types)) {
+          file = file == null ? memory.file(types) : file;
+          file.write(batch);
+        } else {
+          memory.keep(batch);
+          kept.add(batch);
+        }
+      }
+      spilled = file == null ? null : file.read();
+    } catch (SqlError e) {
+      failure = e;
+    }
+  }
+
+  /// @throws SqlError if not all rows could be read
+  void requireWhole() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  @Override
+  public List<OutputColumn> columns() {
+    return rows.columns();
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    return next(Long.MAX_VALUE);
+  }
+
+  @Override
+  public @Nullable Batch next(long wanted) {
+    if (closed) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_NAME, "the portal has ended with its transaction or savepoint");
+    }
+    if (!kept.isEmpty()) {
+      return kept.remove();
+    }
+    requireWhole();
+    reading = true;
+    try {
+      if (!settled) {
+        return rows.next(wanted);
+      }
+      return spilled == null ? null : spilled.next();
+    } catch (SqlError e) {
+      failure = e;
+      settled = true;
+      throw e;
+    } finally {
+      reading = false;
+    }
+  }
+
+  @Override
+  public @Nullable Batch afterCommit() {
+    return rows.afterCommit();
+  }
+
+  @Override
+  public String tag(long returned) {
+    return rows.tag(returned);
+  }
+
+  @Override
+  public void hold() {
+    held = true;
+  }
+
+  @Override
+  public OperatorMemory room() {
+    return budget.operator(_ -> {});
+  }
+
+  boolean isHeld() {
+    return held;
+  }
+
+  @Override
+  public boolean isOpen() {
+    return !closed;
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    kept.clear();
+    onClose.accept(this);
+    try {
+      rows.close();
+    } finally {
+      budget.close();
+    }
+  }
+
+  @Override
+  public void takeSnapshot() {
+    rows.takeSnapshot();
+  }
+}

@@ -1,0 +1,28 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.RowChecks;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Requires of rows what policies demand.
+record PolicyChecks(List<RowChecks.Check> checks, EvaluationContext context)
+    implements Consumer<Batch> {
+  /// @param rows whose first columns are the table's
+  /// @throws SqlError 42501
+  @Override
+  public void accept(Batch rows) {
+    for (RowChecks.Check check : rows.size() == 0 ? List.<RowChecks.Check>of() : checks) {
+      Batch met =
+          CompiledExpression.folded(check.condition(), rows.columns().size(), context)
+              .filter(rows, context);
+      if (met.size() < rows.size()) {
+        throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, check.violation());
+      }
+    }
+  }
+}

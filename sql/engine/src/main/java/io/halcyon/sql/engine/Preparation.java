@@ -1,0 +1,237 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.RefusedStatement;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.BoundCall;
+import io.halcyon.sql.bind.ChangeBinder;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.schema.Materializer;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Finds out what a statement means in one version of the catalog, and who may run it.
+///
+/// Owned by its session; not thread-safe.
+final class Preparation {
+  private final List<SqlType> declared;
+  private final SessionContext context;
+  private final EngineTransaction within;
+  private final ReadingGuard guard;
+  private final Function<RelationDescriptor, Target> targets;
+
+  /// @param declared types of parameters as the client has them
+  Preparation(List<SqlType> declared, SessionContext context, EngineTransaction within) {
+    this.declared = declared;
+    this.context = context;
+    this.within = within;
+    this.guard = new ReadingGuard(within.view(context), context);
+    this.targets = guard.targets(relation -> Targets.of(relation, within));
+  }
+
+  /// @throws SqlError if it means nothing, or must not be run by this user
+  PreparedStatement of(Statement statement) {
+    return switch (statement) {
+      case Query query when query.intoTable() != null ->
+          of(Objects.requireNonNull(query.intoTable()));
+      case Query query -> {
+        QueryBinder.Bound bound =
+            QueryBinder.prepare(query.ofNow(), guard, targets, context, declared);
+        guard.require(bound.changes());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            within.snapshot(),
+            PreparedStatement.Reader.of(context),
+            bound.parameters(),
+            Origins.of(bound.query(), within.snapshot()),
+            true,
+            new PreparedStatement.OfQuery(bound.query(), bound.changes()),
+            guard.uses(),
+            guard.tables(),
+            guard.written());
+      }
+      case RoutineStatement.CallProcedure call -> call(call);
+      case DataStatement.Lock lock -> lock(lock);
+      case DataStatement.Truncate _ ->
+          PreparedStatement.ofSchema(statement, declared, within.snapshot());
+      case MaintenanceStatement.Vacuum vacuum when vacuum.analyzes() ->
+          PreparedStatement.withoutRows(
+              statement, declared, within.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
+      case MaintenanceStatement.ControlJob order ->
+          withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
+      case DataStatement change -> {
+        ChangeBinder.Bound bound = ChangeBinder.prepare(change, guard, targets, context, declared);
+        guard.require(bound.change(), bound.beside());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            within.snapshot(),
+            PreparedStatement.Reader.of(context),
+            bound.parameters(),
+            bound.change().returning().columns(),
+            bound.change().returning().given(),
+            new PreparedStatement.OfChange(bound.change(), bound.beside()),
+            guard.uses(),
+            guard.tables(),
+            guard.written());
+      }
+      case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
+        QueryBinder.Bound bound =
+            QueryBinder.prepare(
+                query, as.withData() ? guard : guard.withoutPolicies(), targets, context, declared);
+        guard.require(bound.changes());
+        if (as.materializedView() && !bound.parameters().isEmpty()) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "materialized views may not be defined using bound parameters");
+        }
+        yield withoutRows(
+            as,
+            bound.parameters(),
+            new PreparedStatement.OfTableAs(as, bound.query(), bound.changes()));
+      }
+      case TableStatement.RefreshView refresh -> refresh(refresh);
+      case MaintenanceStatement.Explain explain -> {
+        Explainer.Options options = Explainer.Options.of(explain);
+        PreparedStatement explained = of(explain.statement());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            within.snapshot(),
+            PreparedStatement.Reader.of(context),
+            explained.parameters(),
+            options.columns(),
+            true,
+            new PreparedStatement.OfExplain(explained, options),
+            guard.uses(),
+            guard.tables(),
+            guard.written());
+      }
+      case TableStatement _,
+          ObjectStatement _,
+          MaintenanceStatement _,
+          RoleStatement _,
+          RoutineStatement.CreateFunction _,
+          RoutineStatement.CreateAggregate _,
+          RoutineStatement.AlterFunction _,
+          RoutineStatement.CreateTrigger _,
+          RoutineStatement.CreatePolicy _,
+          RoutineStatement.AlterPolicy _ ->
+          PreparedStatement.ofSchema(statement, declared, within.snapshot());
+      case RefusedStatement refused ->
+          throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, refused.refusal());
+      default ->
+          throw SqlError.unsupported(
+              statement
+                  .getClass()
+                  .getSimpleName()
+                  .replaceAll("(?<!^)([A-Z])", " $1")
+                  .toUpperCase(java.util.Locale.ROOT));
+    };
+  }
+
+  /// The engine works out the arguments; the session runs the body.
+  private PreparedStatement call(RoutineStatement.CallProcedure statement) {
+    BoundCall bound = BoundCall.of(statement, guard, targets, context, declared);
+    FunctionDescriptor procedure =
+        within.snapshot().routines().of(bound.call().function().id()).descriptor();
+    Authority.of(within.snapshot(), context).require(Privilege.EXECUTE, procedure.id());
+    BoundQuery arguments = bound.arguments(i -> procedure.parameters().get(i).mode().takes());
+    return new PreparedStatement(
+        statement,
+        declared,
+        within.snapshot(),
+        PreparedStatement.Reader.of(context),
+        bound.parameters(),
+        arguments.columns(),
+        true,
+        new PreparedStatement.OfQuery(arguments, List.of()),
+        guard.uses(),
+        guard.tables(),
+        guard.written());
+  }
+
+  /// The modes that reading and writing take exclude nothing but changes of the schema, which wait
+  /// for a table's users here, too. All others are the same: they keep the table's users away.
+  private PreparedStatement lock(DataStatement.Lock lock) {
+    boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
+    for (TableRef.Relation table : lock.tables()) {
+      String name = QuotedName.joined(table.name().parts());
+      var _ =
+          QueryBinder.bind(
+              (Query) Parser.parse("TABLE " + name).getFirst(), guard.withoutPolicies(), context);
+    }
+    guard.require(List.of());
+    List<Integer> closed =
+        exclusive
+            ? lock.tables().stream().flatMap(each -> lockable(each).stream()).toList()
+            : List.of();
+    return withoutRows(lock, List.of(), new PreparedStatement.OfLock(closed));
+  }
+
+  private List<Integer> lockable(TableRef.Relation named) {
+    if (!(within.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
+      throw SqlError.unsupported("LOCK of anything but a table in an exclusive mode", named.at());
+    }
+    Authority user = Authority.of(within.snapshot(), context);
+    if (!user.may(Privilege.DELETE, table.id()) && !user.may(Privilege.TRUNCATE, table.id())) {
+      user.require(Privilege.UPDATE, table.id());
+    }
+    return named.only()
+        ? List.of(table.id())
+        : Lists.map(within.snapshot().partitions().subtree(table), TableDescriptor::id);
+  }
+
+  private PreparedStatement refresh(TableStatement.RefreshView refresh) {
+    TableDescriptor view = Materializer.refreshed(within.view(context), refresh);
+    Query query = (Query) Parser.stored(Objects.requireNonNull(view.query()));
+    ReadingGuard inside =
+        new ReadingGuard(within.view(context).inside(view), context).refreshing(view.id());
+    QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
+    inside.requireForRefresh(view.id());
+    return withoutRows(
+        refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query(), view.id()));
+  }
+
+  /// Returns what returns no rows, but depends on what names mean.
+  private PreparedStatement withoutRows(
+      Statement statement, List<SqlType> parameters, PreparedStatement.Meaning meaning) {
+    return new PreparedStatement(
+        statement,
+        declared,
+        within.snapshot(),
+        PreparedStatement.Reader.of(context),
+        parameters,
+        List.of(),
+        false,
+        meaning,
+        guard.uses(),
+        guard.tables(),
+        meaning instanceof PreparedStatement.OfLock ? guard.tables() : guard.written());
+  }
+}

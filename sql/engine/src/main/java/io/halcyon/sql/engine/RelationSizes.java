@@ -1,0 +1,68 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionServices.Measured;
+import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.system.SystemTexts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// How much room tables and indexes take. Rows are stored in their primary key, which counts as the
+/// table and takes none of its own. Thread-safe; blocks.
+record RelationSizes(Storage storage, CatalogSnapshot catalog) {
+  /// Returns bytes, estimated; null if there is no such relation, or it is temporary.
+  @Nullable Long of(long oid, Measured what) {
+    Descriptor found = catalog.find((int) oid);
+    if (found instanceof TableDescriptor table) {
+      return of(
+          table,
+          table.indexes().stream()
+              .filter(index -> what != (index.primary() ? Measured.INDEXES : Measured.ITSELF)));
+    }
+    if (found instanceof Relation || SystemTables.find(oid) != null) {
+      return 0L;
+    }
+    TableDescriptor table = SystemTexts.tableOfIndex(oid, catalog);
+    if (table == null) {
+      return null;
+    }
+    return of(
+        table,
+        table.indexes().stream()
+            .filter(index -> index.id() == oid && !index.primary() && what != Measured.INDEXES));
+  }
+
+  /// Returns the bytes of all tables with their indexes, estimated.
+  long ofAll() {
+    List<byte[]> prefixes = new ArrayList<>();
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof TableDescriptor table && !table.temporary()) {
+        table.indexes().stream().flatMap(index -> prefixes(table, index)).forEach(prefixes::add);
+      }
+    }
+    return storage.bytesOf(prefixes);
+  }
+
+  private @Nullable Long of(TableDescriptor table, Stream<IndexDescriptor> indexes) {
+    if (table.temporary()) {
+      return null;
+    }
+    List<byte[]> prefixes = indexes.flatMap(index -> prefixes(table, index)).toList();
+    return storage.bytesOf(prefixes);
+  }
+
+  private static Stream<byte[]> prefixes(TableDescriptor table, IndexDescriptor index) {
+    int number = index.storage() == 0 ? table.storage() : index.storage();
+    byte[] own = new KeyEncoder().tablePrefix(number, index.number()).toBytes();
+    return index.primary() ? Stream.of(own, ValuesApart.all(table).start()) : Stream.of(own);
+  }
+}

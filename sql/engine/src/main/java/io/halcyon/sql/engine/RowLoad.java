@@ -1,0 +1,292 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.TableLoad;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Writes rows to where no committed catalog leads: to a table that the transaction has made or
+/// emptied, to an index that it makes, or in the place of a table that is empty. Few are written in
+/// the transaction, like any others. If there are many, they are loaded beside it under a number of
+/// their own, to which the catalog leads that the transaction commits (docs/adr/0025). Owned by the
+/// session's thread.
+public final class RowLoad implements AutoCloseable {
+  /// With fewer rows a load is not worth its two round trips.
+  static final int ROWS_MIN = 5_000;
+
+  /// A load in the place of a table is a change of the schema, which others may lose to: it is for
+  /// what would hardly fit into a transaction.
+  private static final int ROWS_MIN_TO_REPLACE = 100_000;
+
+  /// So much is loaded however few rows it is.
+  static final long GATHERED_BYTES_MAX = 16 << 20;
+
+  /// What it takes to remember a row's reference, and to look for its parent in the end.
+  private static final int CHECK_BYTES = 256;
+
+  private record Gathered(Batch rows, UnaryOperator<SqlError> explain) {}
+
+  private enum Purpose {
+    INSERT,
+    REPLACE,
+    REWRITE,
+    FILL_INDEX
+  }
+
+  private final EngineTransaction transaction;
+  private final Storage storage;
+  private final int table;
+  private final int index;
+  private final EvaluationContext context;
+  private final Purpose purpose;
+
+  private boolean mayLoad;
+  // Until there are enough.
+  private List<Gathered> first = new ArrayList<>();
+  private int count;
+  private long bytes;
+  private @Nullable TableLoad load;
+
+  private RowLoad(
+      EngineTransaction transaction,
+      Storage storage,
+      int table,
+      int index,
+      EvaluationContext context,
+      Purpose purpose) {
+    this.transaction = transaction;
+    this.storage = storage;
+    this.table = table;
+    this.index = index;
+    this.context = context;
+    this.purpose = purpose;
+    this.mayLoad = mayLoad(transaction, transaction.snapshot().table(table));
+  }
+
+  /// A transaction sees what it has loaded, and the draft, only if its snapshot can move up.
+  static boolean mayLoad(EngineTransaction transaction, TableDescriptor table) {
+    return !table.temporary()
+        && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
+  }
+
+  /// Returns whether rows are worth loading.
+  static boolean areMany(long rows, long bytes) {
+    return rows >= ROWS_MIN || bytes >= GATHERED_BYTES_MAX;
+  }
+
+  /// Returns what inserts rows into a table that has none.
+  public static RowLoad inserting(
+      EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
+    return new RowLoad(
+        transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
+  }
+
+  /// Returns what inserts rows into a table; null unless that is new, or seems empty, and no
+  /// function may come between its rows, no unique constraint waits, and it has no exclusion
+  /// constraint.
+  static @Nullable RowLoad ifEmpty(
+      EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
+    Routines routines = transaction.snapshot().routines();
+    if (table.partitioned()
+        || Lists.any(table.triggers(), TriggerDescriptor::enabled)
+        || Lists.any(table.indexes(), transaction.changes().deferrals()::deferred)
+        || Lists.any(table.indexes(), IndexDescriptor::excludes)
+        || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
+        || transaction.callers().holdSnapshot()) {
+      return null;
+    }
+    Storage storage = transaction.beside();
+    if (transaction.isFresh(table)) {
+      return inserting(transaction, storage, table.id(), context);
+    }
+    // Beside the transaction: those who copy a few rows each must not conflict over this look.
+    boolean empty =
+        !table.temporary()
+            && !transaction.changes().touched().contains(table.id())
+            && storage.look(beside -> isEmpty(table, beside));
+    return empty
+        ? new RowLoad(
+            transaction, storage, table.id(), IndexDescriptor.PRIMARY, context, Purpose.REPLACE)
+        : null;
+  }
+
+  private static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
+    byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
+    byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
+    StorageTransaction.ScanPage page =
+        reader.scan(new StorageTransaction.ScanRequest(start, end, null, 1, false));
+    return page.keys().isEmpty() && !page.more();
+  }
+
+  /// Returns what writes the rows of a table that has become another one, and has none yet. Its
+  /// conditions and foreign keys are left alone.
+  public static RowLoad rewriting(
+      EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
+    return new RowLoad(
+        transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.REWRITE);
+  }
+
+  /// Returns what makes the entries of an index that has none.
+  static RowLoad filling(
+      EngineTransaction transaction,
+      Storage storage,
+      int table,
+      int index,
+      EvaluationContext context) {
+    return new RowLoad(transaction, storage, table, index, context, Purpose.FILL_INDEX);
+  }
+
+  /// Takes rows, as wide as the table.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if a row may not be there
+  public void add(Batch rows) {
+    add(rows, UnaryOperator.identity());
+  }
+
+  /// @param explain is given the error if these rows cannot be written, now or in a later call
+  void add(Batch rows, UnaryOperator<SqlError> explain) {
+    if (load != null || !mayLoad) {
+      write(new Gathered(rows, explain));
+      return;
+    }
+    first.add(new Gathered(rows, explain));
+    count += rows.size();
+    bytes += Footprint.of(rows);
+    boolean replaces = purpose == Purpose.REPLACE;
+    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < GATHERED_BYTES_MAX) {
+      return;
+    }
+    if (!replaces || giveUpEmptyTable()) {
+      begin();
+    } else {
+      mayLoad = false;
+      writeGathered();
+    }
+  }
+
+  /// Drops the table's keys if there are none; that there are none is validated at the commit.
+  private boolean giveUpEmptyTable() {
+    TableDescriptor before = transaction.snapshot().table(table);
+    if (!isEmpty(before, transaction.storage())) {
+      return false;
+    }
+    transaction.changesSchema();
+    transaction.edit().put(before.next());
+    StorageNumbers.drop(transaction.storage(), before);
+    return true;
+  }
+
+  private void writeGathered() {
+    List<Gathered> gathered = first;
+    first = new ArrayList<>();
+    gathered.forEach(this::write);
+  }
+
+  private void write(Gathered gathered) {
+    TableLoad loading = load;
+    try {
+      if (loading == null) {
+        write(gathered.rows());
+      } else {
+        write(gathered.rows(), loading);
+      }
+    } catch (SqlError e) {
+      throw gathered.explain().apply(e);
+    }
+  }
+
+  private void write(Batch rows) {
+    TableDescriptor now = transaction.snapshot().table(table);
+    switch (purpose) {
+      case INSERT, REPLACE -> transaction.changes().insert(now, rows);
+      case REWRITE -> transaction.changes().rewrite(now, rows);
+      case FILL_INDEX -> transaction.changes().fillIndex(now, index, rows, context);
+    }
+  }
+
+  private void write(Batch rows, TableLoad to) {
+    TableDescriptor now = transaction.snapshot().table(table);
+    switch (purpose) {
+      case INSERT, REPLACE -> {
+        transaction.tables().router().requireAccepted(now, rows, context);
+        to.insert(rows);
+        checkForeignKeys(now, rows);
+        transaction.changes().loaded(now, rows.size());
+      }
+      case REWRITE -> {
+        to.rewrite(rows);
+        transaction.changes().loaded(now, rows.size());
+      }
+      case FILL_INDEX -> to.fill(index, rows);
+    }
+  }
+
+  private void checkForeignKeys(TableDescriptor now, Batch rows) {
+    int left = transaction.changes().checkForeignKeys(now, rows);
+    try {
+      transaction.drafts().reserve((long) left * CHECK_BYTES);
+    } catch (SqlError e) {
+      throw e.withHint(
+          ("Too many rows of \"%s\" reference rows that are not loaded yet: add the foreign "
+                  + "key after the load.")
+              .formatted(now.name()));
+    }
+  }
+
+  private void begin() {
+    int number = StorageNumbers.draft(storage);
+    TableDescriptor before = transaction.snapshot().table(table);
+    TableDescriptor after =
+        index == IndexDescriptor.PRIMARY
+            ? before.stored(number)
+            : before.changingIndex(index, filled -> filled.storedUnder(number));
+    transaction.drafts().add(number);
+    transaction.edit().put(after);
+    transaction.catalogChanged();
+    load =
+        new TableLoad(
+            storage,
+            transaction.layout(table),
+            transaction.snapshot().schemaName(after.schema()),
+            context,
+            transaction.bytesMax(),
+            () -> Long.MAX_VALUE);
+    writeGathered();
+  }
+
+  /// Writes what is left, and waits until all is there.
+  public void finish() {
+    TableLoad loading = load;
+    if (loading == null) {
+      writeGathered();
+    } else {
+      loading.finish();
+      transaction.advance();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (load != null) {
+      load.close();
+    }
+  }
+}

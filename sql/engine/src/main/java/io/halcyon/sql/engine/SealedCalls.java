@@ -1,0 +1,83 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Calls users' functions for the checks, indexes and generated columns of one table, in sessions
+/// that know nothing but a catalog: they are the table's owner's, have the default settings, and
+/// look for names in the function's schema, then in `public`
+/// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
+final class SealedCalls implements SessionServices {
+  private final CatalogSnapshot catalog;
+  private final TableDescriptor table;
+  private final SealedEngine engine;
+  // by the ids of schemas
+  private final Map<Integer, SqlSession> sessions = new HashMap<>();
+
+  private SealedCalls(
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+    this.catalog = catalog;
+    this.table = table;
+    this.engine = new SealedEngine(catalog, memory);
+  }
+
+  /// @param memory opens budgets, which also tell of a cancel
+  static SessionContext of(
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+    return SessionContext.FOR_TEXTS.with(new SealedCalls(catalog, table, memory));
+  }
+
+  @Override
+  public SessionContext sealed(TableDescriptor same) {
+    return of(catalog, same, engine::memory);
+  }
+
+  @Override
+  public @Nullable Object call(
+      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
+    SqlSession session =
+        sessions.computeIfAbsent(catalog.routines().of(function).descriptor().schema(), this::open);
+    try {
+      return engine.served(session.context()).services().call(function, types, arguments, null);
+    } finally {
+      // Undoes what it has SET.
+      session.failed();
+    }
+  }
+
+  private SqlSession open(int schema) {
+    String owner = catalog.owner(table.id()).name();
+    Authority.of(catalog, owner).require(Privilege.USAGE, schema);
+    DatabaseDescriptor database = catalog.database();
+    return new SqlSession(
+        engine,
+        new Settings(
+            owner, Map.of("search_path", QuotedName.of(catalog.schemaName(schema)) + ", public")),
+        new Identity(owner, database.name(), database.id(), 0, true, Oversight.NONE),
+        () -> 0,
+        Timeouts.NEVER,
+        Sessions.NONE,
+        PreparedMemory.ofHeap());
+  }
+}

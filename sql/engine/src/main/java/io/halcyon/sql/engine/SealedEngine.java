@@ -1,0 +1,312 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.schema.Uses;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.RowSink;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StackDepth;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The engine of {@link SealedCalls}: it runs queries whose rows depend on nothing but their texts,
+/// and refuses all else. So it has no transaction, and nothing to undo. Owned by one thread.
+final class SealedEngine implements EngineSession {
+  /// Built-in functions that are only stable since they look at more than settings.
+  private static final Pattern CIRCUMSTANTIAL =
+      Pattern.compile(
+          "now|age|(transaction|statement)_timestamp|current_.*|session_user|getpgusername|version"
+              + "|pg_.*|has_.*|to_reg.*|reg(?!exp).*|.*_description|format_type|txid_.*"
+              + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*"
+              + "|oidvectortypes|.*_to_xml.*");
+
+  private final CatalogSnapshot catalog;
+  private final Supplier<MemoryBudget> memory;
+
+  SealedEngine(CatalogSnapshot catalog, Supplier<MemoryBudget> memory) {
+    this.catalog = catalog;
+    this.memory = memory;
+  }
+
+  /// What a statement may ask: of names, and of the function that it is in.
+  private final class Services extends CatalogServices {
+    private final SessionContext above;
+
+    Services(SessionContext above) {
+      this.above = above;
+    }
+
+    @Override
+    CatalogView view() {
+      return new CatalogView(catalog, above.searchPath(), SystemTables.byName()).sealed();
+    }
+
+    @Override
+    public CatalogView seen() {
+      return view();
+    }
+
+    @Override
+    public boolean authenticated() {
+      return true;
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+      return above.services().setting(name);
+    }
+
+    @Override
+    public @Nullable FunctionDescriptor runningFunction() {
+      return above.services().runningFunction();
+    }
+
+    @Override
+    public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+      return above.services().variable(name, required, at);
+    }
+
+    @Override
+    public @Nullable Object call(
+        int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
+      StackDepth.requireRoom();
+      Authority.of(catalog, above.user()).require(Privilege.EXECUTE, function);
+      return above.services().run(catalog.routines().of(function).taking(types), arguments, null);
+    }
+  }
+
+  private static SqlError refusal(String what) {
+    return new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "a function in a check, an index or a generated column cannot " + what)
+        .withDetail("The function must be immutable.")
+        .withHint("A trigger can.");
+  }
+
+  /// Returns the context of a statement, with what it may ask.
+  SessionContext served(SessionContext above) {
+    return above.with(new Services(above));
+  }
+
+  @Override
+  public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext above) {
+    if (!(statement instanceof Query query) || query.intoTable() != null) {
+      throw refusal("do anything but queries");
+    }
+    Services services = new Services(above);
+    SessionContext context = above.with(services);
+    ReadingGuard guard = new ReadingGuard(services.view(), context);
+    QueryBinder.Bound bound =
+        QueryBinder.prepare(
+            query.ofNow(),
+            guard,
+            _ -> {
+              throw refusal("change tables");
+            },
+            context,
+            declared);
+    guard.require(List.of());
+    if (!Uses.of(bound.query()).isEmpty()
+        || Lists.any(guard.uses(), use -> use.privilege() != Privilege.EXECUTE)) {
+      throw refusal("read tables or views");
+    }
+    UserCalls.visit(bound.query(), each -> requireRepeatable(each, guard));
+    return new CachedStatement(
+        new PreparedStatement(
+            statement,
+            declared,
+            catalog,
+            PreparedStatement.Reader.of(context),
+            bound.parameters(),
+            bound.query().columns(),
+            true,
+            new PreparedStatement.OfQuery(bound.query(), List.of()),
+            List.of(),
+            List.of(),
+            List.of()));
+  }
+
+  /// What users' functions are declared as does not matter: they are run here, too.
+  private static void requireRepeatable(BoundExpression expression, ReadingGuard guard) {
+    if (expression instanceof BoundExpression.ContextValue) {
+      throw refusal("ask for the time or the session");
+    }
+    // An argument may be of such a type.
+    if (guard.namesRowType() && RowTypes.relation(expression.type().oid()) != 0) {
+      throw refusal("name the type of a table's rows");
+    }
+    // Those of text search are built in, and so never renamed.
+    if (Types.namesObjects(expression.type())
+        && !expression.type().name().matches("regconfig|regdictionary")) {
+      throw refusal("name objects of the catalog");
+    }
+    if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {
+      String name = call.function().name();
+      boolean repeatable =
+          switch (call.function().volatility()) {
+            case IMMUTABLE -> true;
+            case STABLE -> !CIRCUMSTANTIAL.matcher(name).matches();
+            case VOLATILE -> false;
+          };
+      if (!repeatable) {
+        throw refusal("call " + name + "()");
+      }
+    }
+  }
+
+  @Override
+  public <T> T consult(SessionContext context, Function<SessionContext, T> question) {
+    return question.apply(served(context));
+  }
+
+  @Override
+  public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext above) {
+    BoundQuery query =
+        ((PreparedStatement.OfQuery) ((CachedStatement) prepared).latest().meaning()).query();
+    MemoryBudget budget = memory();
+    Executor executor = new Executor(Tables.NONE, budget);
+    return new OpenStatements()
+        .open(
+            budget,
+            false,
+            () ->
+                new QueryRows(
+                    query.columns(),
+                    executor.open(
+                        query, executor.context(served(above), Arrays.asList(parameters)))));
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory.get();
+  }
+
+  @Override
+  public <T> T asOne(Supplier<T> work) {
+    return work.get();
+  }
+
+  @Override
+  public void revalidate(Prepared prepared, SessionContext context) {
+    // Its catalog never changes.
+  }
+
+  @Override
+  public boolean isCurrent(Prepared prepared, SessionContext context) {
+    return true;
+  }
+
+  @Override
+  public boolean hasRead() {
+    return false;
+  }
+
+  @Override
+  public SessionServices names() {
+    return SessionServices.NONE;
+  }
+
+  @Override
+  public List<Rows> executeEach(
+      Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context) {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public RowSink insertInto(List<String> table, List<String> columns, SessionContext context) {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public void begin(TransactionMode mode, boolean implicit) {}
+
+  @Override
+  public void detach(Rows rows) {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public void commit(Supplier<SessionContext> context) {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public void setConstraints(List<List<String>> names, boolean deferred, SessionContext context) {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public SessionNotifications notifications() {
+    throw refusal("do anything but queries");
+  }
+
+  @Override
+  public void standsAlone() {}
+
+  @Override
+  public void runsAgain() {}
+
+  @Override
+  public void markLocks() {}
+
+  @Override
+  public boolean revertLocks() {
+    return true;
+  }
+
+  @Override
+  public void rollback() {}
+
+  @Override
+  public void dropTemporary() {}
+
+  @Override
+  public void savepoint(String name) {}
+
+  @Override
+  public void rollbackTo(String name) {}
+
+  @Override
+  public void release(String name) {}
+
+  @Override
+  public void cancel() {}
+
+  @Override
+  public void resume() {}
+
+  @Override
+  public void close() {}
+}

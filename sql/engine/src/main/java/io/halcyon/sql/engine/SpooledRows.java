@@ -1,0 +1,107 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that a change reads before it writes, or returns afterwards: in memory, or else in a
+/// temporary file. They come back in the batches in which they were added, since the size of a
+/// batch decides round trips and locks. Owned by the session's thread.
+final class SpooledRows implements AutoCloseable {
+  /// More rows go to disk even if there is room: copying them would lengthen garbage collections.
+  private static final int IN_MEMORY_MAX = 100_000;
+
+  private final List<OutputColumn> columns;
+  private final Spool spool;
+  private final List<Integer> sizes = new ArrayList<>();
+  private long count;
+
+  SpooledRows(List<OutputColumn> columns, Executor executor) {
+    this.columns = columns;
+    this.spool = new Spool(Lists.map(columns, OutputColumn::type), executor.room());
+  }
+
+  /// Reads a query to its end.
+  ///
+  /// @param progress is told how many rows there are so far
+  static SpooledRows of(
+      BoundQuery query, Executor executor, EvaluationContext context, LongConsumer progress) {
+    SpooledRows all = new SpooledRows(query.columns(), executor);
+    try (BatchSource source = executor.open(query, context)) {
+      for (Batch rows = source.next(); rows != null; rows = source.next()) {
+        all.add(rows);
+        progress.accept(all.count);
+      }
+    }
+    return all;
+  }
+
+  /// Adds rows, before the first are read.
+  void add(Batch rows) {
+    if (rows.size() > 0) {
+      if (count > IN_MEMORY_MAX) {
+        var _ = spool.spill();
+      }
+      spool.add(rows);
+      sizes.add(rows.size());
+      count += rows.size();
+    }
+  }
+
+  /// Returns all rows, as often as it is called.
+  BatchSource read() {
+    BatchSource frames = spool.read();
+    Iterator<Integer> left = sizes.iterator();
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        return left.hasNext() ? take(frames, left.next()) : null;
+      }
+
+      @Override
+      public void close() {
+        frames.close();
+      }
+    };
+  }
+
+  private @Nullable Batch take(BatchSource frames, int size) {
+    List<Batch> parts = new ArrayList<>(1);
+    for (int rows = 0; rows < size; rows += parts.getLast().size()) {
+      Batch frame = frames.next();
+      if (frame == null) {
+        return null; // closed
+      }
+      parts.add(frame);
+    }
+    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns);
+  }
+
+  /// Hands out all rows, and closes.
+  void drain(Consumer<Batch> taker) {
+    try (this;
+        BatchSource all = read()) {
+      for (Batch rows = all.next(); rows != null; rows = all.next()) {
+        taker.accept(rows);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+
+    spool.close();
+  }
+}

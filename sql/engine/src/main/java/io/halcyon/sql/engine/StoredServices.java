@@ -1,0 +1,526 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.AdvisoryLockListing;
+import io.halcyon.sql.catalog.store.AdvisoryLockStore;
+import io.halcyon.sql.catalog.store.JobListing;
+import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.AdvisoryLock;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.ReplicationRole;
+import io.halcyon.sql.privilege.SessionRights;
+import io.halcyon.sql.privilege.SetRole;
+import io.halcyon.sql.role.PrivilegeQuestion;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Bytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What functions ask of a session that has a catalog: sequences, locks, rights. The rest is asked
+/// of the session above. Owned by the session's thread.
+final class StoredServices extends CatalogServices implements JobListing, AdvisoryLockListing {
+  private static final long PAUSE_MILLIS_MAX = 50;
+
+  private final StoredEngine engine;
+  private final int database;
+  private final SessionSequences sequences;
+  private final BooleanSupplier cancelled;
+  private final AdvisoryLocks locks;
+  private final SessionNotifications notifications;
+  private SessionServices above = SessionServices.NONE;
+  private Supplier<@Nullable CatalogView> catalog = () -> null;
+  private Runnable confirm = () -> {};
+  private LongSupplier snapshot = SessionServices.NONE::snapshot;
+  private @Nullable Authority authority;
+  // Of the last statement of a session; null for a job.
+  private @Nullable EngineTransaction transaction;
+  private boolean readsPast;
+  private Runnable onSnapshot = () -> {};
+
+  /// @param database id of the session's
+  /// @param cancelled asked while something is waited for
+  StoredServices(StoredEngine engine, int database, BooleanSupplier cancelled) {
+    this.engine = engine;
+    this.database = database;
+    this.cancelled = cancelled;
+    this.sequences =
+        new SessionSequences(
+            engine,
+            () -> "on".equals(above.setting("transaction_read_only")),
+            this::requireNotCancelled);
+    this.locks = new AdvisoryLocks(engine.storage(), database, engine.clock());
+    this.notifications =
+        new SessionNotifications(
+            engine.storage(),
+            engine.notifications(),
+            database,
+            engine.config().statementBytesMax());
+  }
+
+  @Override
+  public SessionContext sealed(TableDescriptor table) {
+    return SealedCalls.of(Objects.requireNonNull(seen()).snapshot(), table, this::memory);
+  }
+
+  MemoryBudget memory() {
+    return engine.memory().statement(cancelled);
+  }
+
+  Patience patience() {
+    return Patience.of(above, engine.clock(), cancelled);
+  }
+
+  AdvisoryLocks locks() {
+    return locks;
+  }
+
+  SequenceReserves reserves() {
+    return sequences.reserves();
+  }
+
+  SessionNotifications notifications() {
+    return notifications;
+  }
+
+  @Override
+  public boolean lock(AdvisoryLock lock, boolean wait) {
+    reserves().giveBack();
+    long timeout = TimeUnit.MILLISECONDS.toNanos(patience().lockTimeoutMillis());
+    long begun = engine.clock().monotonicNanos();
+    return locks.lock(
+        lock,
+        this,
+        () -> {
+          requireNotCancelled();
+          if (timeout > 0 && engine.clock().monotonicNanos() - begun > timeout) {
+            throw new SqlError(
+                SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
+          }
+          return !wait;
+        });
+  }
+
+  @Override
+  public void sleep(double seconds) {
+    long begun = engine.clock().monotonicNanos();
+    while (engine.clock().monotonicNanos() - begun < seconds * 1e9) {
+      requireNotCancelled();
+      locks.pause(1 + (long) Math.min(PAUSE_MILLIS_MAX, seconds * 1_000));
+    }
+  }
+
+  @Override
+  public long nowMicros() {
+    return Calendar.ofUnixMillis(engine.clock().wallMillis());
+  }
+
+  @Override
+  public @Nullable TableStatistics statistics(long table) {
+    return readsPast ? null : engine.statistics().of(table);
+  }
+
+  @Override
+  public @Nullable Long bytesOf(long relation, Measured what) {
+    return new RelationSizes(engine.storage(), view().snapshot()).of(relation, what);
+  }
+
+  @Override
+  public @Nullable Long databaseBytes(Object which) {
+    CatalogSnapshot catalog = view().snapshot();
+    Descriptor found =
+        which instanceof Long oid
+            ? catalog.find(oid.intValue())
+            : catalog.requireDatabase(which.toString());
+    if (!(found instanceof DatabaseDescriptor)) {
+      return null;
+    }
+    Objects.requireNonNull(authority).require(Privilege.CONNECT, found.id());
+    return new RelationSizes(engine.storage(), catalog.in(found.id())).ofAll();
+  }
+
+  @Override
+  public void checkIndex(long oid) {
+    requirePresent("to check an index");
+    new IndexCheck(engine, database, this).run(oid, Objects.requireNonNull(authority));
+  }
+
+  /// Rights of the past must not open what is only there as it is now.
+  private void requirePresent(String what) {
+    if (readsPast) {
+      throw SqlError.unsupported(what + " as of an earlier time");
+    }
+  }
+
+  void requireNotCancelled() {
+    if (cancelled.getAsBoolean()) {
+      throw SqlError.cancelled();
+    }
+  }
+
+  @Override
+  public void notifyChannel(String channel, String payload) {
+    notifications.tell(processId(), channel, payload);
+  }
+
+  @Override
+  public List<AdvisoryLockStore.Granted> advisoryLocks() {
+    return engine.storage().look(AdvisoryLockStore::granted);
+  }
+
+  @Override
+  public List<JobReport> jobs(String user) {
+    requirePresent("access to jobs");
+    return engine.jobs().reports(Objects.requireNonNull(authority), user);
+  }
+
+  @Override
+  public Sessions sessions() {
+    requirePresent("access to sessions");
+    return above.sessions();
+  }
+
+  @Override
+  public void notice(SqlError notice) {
+    above.notice(notice);
+  }
+
+  @Override
+  public void requireSignal(int processId, String owner, SessionContext session) {
+    new SessionRights(view().snapshot(), session).requireSignal(processId, owner);
+  }
+
+  @Override
+  public List<Integer> blockers(int processId) {
+    return above.blockers(processId);
+  }
+
+  @Override
+  public List<String> listeningChannels() {
+    return notifications.channels();
+  }
+
+  @Override
+  public double notificationQueueUsage() {
+    return notifications.usage();
+  }
+
+  @Override
+  public boolean unlock(AdvisoryLock lock) {
+    return locks.unlock(lock);
+  }
+
+  @Override
+  public void unlockAll() {
+    locks.unlockAll();
+  }
+
+  /// Returns the context of a session's statement, with these services.
+  ///
+  /// @param looked is run when the statement is told of its snapshot
+  SessionContext serve(SessionContext session, EngineTransaction within, Runnable looked) {
+    if (session.services() == this) {
+      return session;
+    }
+    transaction = within;
+    readsPast = within.mode().readAt() != null;
+    onSnapshot = looked;
+    within(
+        session.services(),
+        () -> within.view(session),
+        Authority.of(within.snapshot(), session),
+        within.confirmation()::unlessRead,
+        () -> {
+          looked.run();
+          return within.readTimestamp();
+        });
+    return session.with(this);
+  }
+
+  /// Returns whether a statement is the last that was {@linkplain #serve served}.
+  boolean serves(SessionContext session) {
+    return session.services().equals(above) || session.services() == this;
+  }
+
+  @Override
+  public @Nullable Object call(
+      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
+    EngineTransaction now = transaction;
+    if (now == null) {
+      return super.call(function, types, arguments, firing);
+    }
+    Routine routine = now.snapshot().routines().of(function).taking(types);
+    if (firing == null) {
+      Objects.requireNonNull(authority).require(Privilege.EXECUTE, function);
+    }
+    // Its statements must not begin the transaction anew.
+    onSnapshot.run();
+    return now.callers()
+        .<@Nullable Object>call(
+            routine,
+            caller -> {
+              Supplier<@Nullable Object> body =
+                  () -> caller.context().services().run(routine, arguments, firing);
+              boolean freely = now.tables().readsFreely();
+              try {
+                Object result =
+                    routine.reach() == Reach.WRITES
+                        ? now.changes()
+                            .<@Nullable Object>interrupt(
+                                table ->
+                                    caller
+                                        .scans()
+                                        .beforeWrite(table, work -> asItself(caller, now, work)),
+                                body)
+                        : body.get();
+                now.confirmation().unlessRead();
+                return result;
+              } finally {
+                now.tables().onlyReads(freely);
+                var _ = serve(caller.context(), now, onSnapshot);
+              }
+            });
+  }
+
+  /// Has a statement work with its own rights in the midst of those of a function that it has
+  /// called.
+  private void asItself(Callers.Caller statement, EngineTransaction now, Runnable work) {
+    SessionContext inner = now.callers().innermost().context();
+    try {
+      var _ = serve(statement.context(), now, onSnapshot);
+      now.callers().resume(statement, work);
+    } finally {
+      var _ = serve(inner, now, onSnapshot);
+    }
+  }
+
+  @Override
+  public int triggerDepth() {
+    return transaction == null ? 0 : transaction.callers().triggerDepth();
+  }
+
+  /// A statement is bound or run.
+  ///
+  /// @param names the catalog as the statement has made it by then
+  /// @param rights of the session's user
+  /// @param confirmation makes sure that the catalog is up to date
+  /// @param timestamp see {@link #snapshot}
+  void within(
+      SessionServices session,
+      Supplier<@Nullable CatalogView> names,
+      Authority rights,
+      Runnable confirmation,
+      LongSupplier timestamp) {
+    snapshot = timestamp;
+    above = session;
+    authority = rights;
+    catalog = names;
+    confirm = confirmation;
+  }
+
+  /// Lets go of a transaction that has ended, with all that it has written: the session may be idle
+  /// for days. Names stay known, for rows that are yet to be sent.
+  void ended() {
+    if (transaction != null) {
+      CatalogView names = catalog.get();
+      transaction = null;
+      catalog = () -> names;
+      confirm = () -> {};
+      snapshot = SessionServices.NONE::snapshot;
+    }
+  }
+
+  /// Returns an error without what it tells of rows that the user may not read.
+  SqlError discreet(SqlError error) {
+    CatalogView view = catalog.get();
+    return view != null && authority != null && HiddenRows.mayBeIn(error, view, authority)
+        ? error.withDetail(null)
+        : error;
+  }
+
+  @Override
+  public @Nullable CatalogView seen() {
+    return catalog.get();
+  }
+
+  @Override
+  CatalogView view() {
+    CatalogView now = catalog.get();
+    if (now == null) {
+      throw new IllegalStateException("no statement is under way");
+    }
+    confirm.run();
+    return now;
+  }
+
+  @Override
+  public long[] nextValues(long oid, int count) {
+    CatalogSnapshot now = view().snapshot();
+    return sequences.next(
+        now, oid, count, authority, transaction == null ? null : transaction.knowledge());
+  }
+
+  @Override
+  public long currentValue(long oid) {
+    return sequences.current(view().snapshot(), oid);
+  }
+
+  @Override
+  public SequencePosition sequencePosition(long oid) {
+    return sequences.position(view().snapshot(), oid);
+  }
+
+  @Override
+  public void placeSequence(SequenceDescriptor sequence, SequencePosition position) {
+    engine.sequences().set(sequence, position.last(), position.called());
+  }
+
+  @Override
+  public void forgetSequenceValues() {
+    sequences.forget();
+  }
+
+  @Override
+  public long rowVersion(long table, Bytes stored, boolean xmax) {
+    if (!xmax && engine.storage().level() < CatalogLevel.ROW_VERSIONS) {
+      throw CatalogLevel.tooLow();
+    }
+    return xmax
+        ? RowVersions.xmax(stored)
+        : RowVersions.xmin(
+            stored, Objects.requireNonNull(transaction).snapshot().table((int) table));
+  }
+
+  @Override
+  public long lastValue() {
+    return sequences.last();
+  }
+
+  @Override
+  public void setValue(long oid, long value, boolean called) {
+    sequences.set(view().snapshot(), oid, new SequencePosition(value, called), authority);
+  }
+
+  @Override
+  public long snapshot() {
+    return snapshot.getAsLong();
+  }
+
+  @Override
+  public String set(String name, @Nullable String value, boolean local) {
+    if (ReplicationRole.isReplica(name, value)) {
+      ReplicationRole.require(superuser());
+    }
+    if (value != null && SetRole.names(name, value)) {
+      SetRole.requireSetting(view().snapshot(), SessionContext.FOR_TEXTS.with(this), name, value);
+    }
+    return above.set(name, value, local);
+  }
+
+  @Override
+  public boolean superuser() {
+    return Objects.requireNonNull(authority).isSuperuser();
+  }
+
+  @Override
+  public BoundQuery.@Nullable Given transitionTable(String name) {
+    return above.transitionTable(name);
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return above.runningFunction();
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return above.variable(name, required, at);
+  }
+
+  @Override
+  public List<NamedCursor> cursors() {
+    return above.cursors();
+  }
+
+  @Override
+  public List<NamedStatement> preparedStatements() {
+    return above.preparedStatements();
+  }
+
+  @Override
+  public List<Setting> settings() {
+    return above.settings();
+  }
+
+  @Override
+  public @Nullable String setting(String name) {
+    return above.setting(name);
+  }
+
+  @Override
+  public boolean may(@Nullable Object role, Asked kind, Object object, String privileges) {
+    CatalogSnapshot catalog = view().snapshot();
+    return new PrivilegeQuestion(
+            catalog, java.util.Objects.requireNonNull(authority), this::relation)
+        .may(role, kind, object, privileges);
+  }
+
+  @Override
+  public @Nullable Boolean mayOnColumn(
+      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
+    return new PrivilegeQuestion(
+            view().snapshot(), Objects.requireNonNull(authority), this::relation)
+        .mayOnColumn(role, table, column, privileges);
+  }
+
+  @Override
+  public @Nullable Acting acting() {
+    return above.acting();
+  }
+
+  @Override
+  public boolean authenticated() {
+    return above.authenticated();
+  }
+
+  @Override
+  public Oversight oversight() {
+    return above.oversight();
+  }
+
+  @Override
+  public int processId() {
+    return above.processId();
+  }
+}

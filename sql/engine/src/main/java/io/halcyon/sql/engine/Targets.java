@@ -1,0 +1,29 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.RowChecks;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.table.TableLayout;
+import java.util.List;
+
+/// Tables as changes of their rows must know them. Stateless.
+final class Targets {
+  private Targets() {}
+
+  static Target of(RelationDescriptor relation, EngineTransaction within) {
+    TableLayout layout = within.layout(relation.id());
+    List<Target.Kind> kinds = layout.table().columns().stream().map(Targets::kind).toList();
+    return new Target(
+        relation, relation.withStoredValues(), layout.defaults(), kinds, RowChecks.NONE, List.of());
+  }
+
+  private static Target.Kind kind(ColumnDescriptor column) {
+    return switch (column.generated()) {
+      case NO -> Target.Kind.PLAIN;
+      case IDENTITY_BY_DEFAULT -> Target.Kind.IDENTITY_BY_DEFAULT;
+      case STORED -> Target.Kind.GENERATED;
+      case IDENTITY_ALWAYS -> Target.Kind.IDENTITY_ALWAYS;
+    };
+  }
+}

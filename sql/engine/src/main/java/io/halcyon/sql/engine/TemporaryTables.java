@@ -1,0 +1,190 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableStatement.OnCommit;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDependencies;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.DdlTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The temporary tables, views and sequences of one session. They are known to it alone, and
+/// neither they nor their rows are stored: they are gone when it ends, whatever ends it. Owned by
+/// the session's thread.
+final class TemporaryTables implements DdlTransaction.Temporary {
+  private final TemporaryRows rows;
+  private final Map<Integer, OnCommit> atCommit = new HashMap<>();
+  private List<Descriptor> known = List.of();
+  private int nextNumber = -1;
+  private boolean used;
+  private final Map<Integer, ViewDependencies> views = new HashMap<>();
+  // The catalog that they were last put over.
+  private @Nullable LayoutCache under;
+  private @Nullable LayoutCache over;
+
+  TemporaryTables(ProcessMemory memory) {
+    this.rows = new TemporaryRows(memory);
+  }
+
+  /// Drops them all; a transaction that is under way must not go on.
+  void clear() {
+    rows.clear();
+    atCommit.clear();
+    views.clear();
+    known = List.of();
+    under = null;
+    over = null;
+  }
+
+  /// Returns a transaction that reads and writes their rows as well.
+  StorageTransaction within(StorageTransaction transaction) {
+    return new TemporaryTransaction(transaction, rows);
+  }
+
+  /// Returns a version of the catalog with them. One with columns of a type that somebody has
+  /// dropped is gone.
+  LayoutCache over(LayoutCache committed) {
+    if (known.isEmpty()) {
+      return committed;
+    }
+    LayoutCache made = over;
+    if (made == null || committed != under) {
+      CatalogSnapshot catalog = committed.snapshot();
+      List<Descriptor> left = known.stream().filter(object -> typesOf(object, catalog)).toList();
+      made = committed.over(withoutBrokenViews(catalog.with(left, List.of())));
+      under = committed;
+      over = made;
+    }
+    return made;
+  }
+
+  private CatalogSnapshot withoutBrokenViews(CatalogSnapshot catalog) {
+    List<Integer> broken = new ArrayList<>();
+    views.forEach((id, needed) -> {
+      if (catalog.find(id) != null && !needed.areMetBy(catalog)) {
+        broken.add(id);
+      }
+    });
+    return broken.isEmpty() ? catalog : withoutBrokenViews(catalog.with(List.of(), broken));
+  }
+
+  private static boolean typesOf(Descriptor object, CatalogSnapshot catalog) {
+    if (object instanceof ViewDescriptor view) {
+      return view.types().stream().allMatch(type -> catalog.findType(type) != null);
+    }
+    return !(object instanceof TableDescriptor table)
+        || table.columns().stream()
+            .allMatch(column -> catalog.findType(column.declaredType()) != null);
+  }
+
+  @Override
+  public int nextNumber() {
+    return nextNumber--;
+  }
+
+  @Override
+  public void defined(long bytes) {
+    used |= bytes > 0;
+    rows.defined(bytes);
+  }
+
+  @Override
+  public void atCommit(TableDescriptor table, OnCommit what) {
+    if (what == OnCommit.DROP || what == OnCommit.DELETE_ROWS) {
+      atCommit.put(table.id(), what);
+    }
+  }
+
+  /// Returns whether even the commit of a query empties or drops a table.
+  boolean changeAtCommit() {
+    return !atCommit.isEmpty();
+  }
+
+  /// A transaction is about to commit.
+  ///
+  /// @throws SqlError 0A000 if rows would be gone that others refer to
+  void committing(EngineTransaction transaction) {
+    atCommit.forEach((id, what) -> {
+      if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
+        StorageNumbers.drop(transaction.storage(), table);
+        if (what == OnCommit.DROP) {
+          drop(table, transaction);
+        } else {
+          requireAllEmptied(table, transaction.snapshot());
+        }
+      }
+    });
+  }
+
+  private void requireAllEmptied(TableDescriptor table, CatalogSnapshot catalog) {
+    for (TableDescriptor child : catalog.referring(table.id())) {
+      if (!atCommit.containsKey(child.id())) {
+        throw new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED, "unsupported ON COMMIT and foreign key combination")
+            .withDetail(
+                "Table \"%s\" references \"%s\", but they do not have the same ON COMMIT setting."
+                    .formatted(child.name(), table.name()));
+      }
+    }
+  }
+
+  /// Drops a table with its sequences, and the views and foreign keys that refer to it.
+  private static void drop(TableDescriptor table, EngineTransaction transaction) {
+    transaction
+        .edit()
+        .removeAll(Lists.map(transaction.snapshot().sequencesOf(table.id()), Descriptor::id));
+    for (TableDescriptor child : transaction.snapshot().referring(table.id())) {
+      List<ForeignKeyDescriptor> kept =
+          child.foreignKeys().stream().filter(key -> key.table() != table.id()).toList();
+      transaction.edit().put(child.withForeignKeys(kept).next());
+    }
+    dropWithViews(table.id(), transaction);
+  }
+
+  private static void dropWithViews(int relation, EngineTransaction transaction) {
+    for (Descriptor other : transaction.snapshot().dependents(relation)) {
+      if (other instanceof ViewDescriptor view && view.uses().contains(relation)) {
+        dropWithViews(view.id(), transaction);
+      }
+    }
+    transaction.edit().remove(relation);
+  }
+
+  /// A transaction has committed.
+  void committed(EngineTransaction transaction) {
+    if (nextNumber == -1 && !used) {
+      return; // it never had one
+    }
+    List<Descriptor> now = transaction.snapshot().temporary();
+    if (!now.equals(known) || transaction.edit().changed()) {
+      views.clear();
+      for (Descriptor object : now) {
+        if (object instanceof ViewDescriptor view) {
+          views.put(view.id(), new ViewDependencies(view, transaction.snapshot()));
+        }
+      }
+      over = null;
+    }
+    if (!now.equals(known)) {
+      known = now;
+      under = null;
+      over = null;
+      rows.definitionsKept(
+          now.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
+    }
+    atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
+  }
+}

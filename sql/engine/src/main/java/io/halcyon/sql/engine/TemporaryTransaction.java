@@ -1,0 +1,188 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that keeps the rows of temporary tables in its session, and leaves all else to the
+/// store. The ranges of one call are of one kind. Owned by one thread at a time, except {@link
+/// #cancel}.
+final class TemporaryTransaction extends ForwardingTransaction {
+  private final TemporaryRows rows;
+
+  TemporaryTransaction(StorageTransaction inner, TemporaryRows rows) {
+    super(inner);
+    this.rows = rows;
+  }
+
+  private static boolean temporary(List<byte[]> keys) {
+    return Lists.any(keys, TemporaryRows::has);
+  }
+
+  /// Reads keys of both kinds, as the checks of several foreign keys have them.
+  private List<byte @Nullable []> mixed(
+      List<byte[]> keys, Function<List<byte[]>, List<byte @Nullable []>> store) {
+    List<byte[]> lasting = Lists.filter(keys, key -> !TemporaryRows.has(key));
+    if (lasting.isEmpty()) {
+      return rows.get(keys);
+    }
+    Iterator<byte @Nullable []> stored = store.apply(lasting).iterator();
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    keys.forEach(key ->
+        values.add(TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : stored.next()));
+    return values;
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    return temporary(keys) ? mixed(keys, inner::get) : inner.get(keys);
+  }
+
+  @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint hint) {
+    return temporary(keys) ? get(keys) : inner.getEntries(keys, hint);
+  }
+
+  @Override
+  public byte @Nullable [] getValidated(byte[] key) {
+    return TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : inner.getValidated(key);
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return temporary(keys) ? mixed(keys, inner::peek) : inner.peek(keys);
+  }
+
+  @Override
+  public ScanPage scan(ScanRequest request) {
+    return TemporaryRows.has(request.start()) ? rows.scan(request) : inner.scan(request);
+  }
+
+  @Override
+  public List<RangePart> scanAll(RangesRequest request) {
+    return TemporaryRows.has(request.ranges().getFirst().start())
+        ? rows.scanAll(request)
+        : inner.scanAll(request);
+  }
+
+  @Override
+  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+    return TemporaryRows.has(start) ? start : inner.knownToShardsUpTo(start, end);
+  }
+
+  @Override
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    return inner.scanAtShards(ranges, fragment);
+  }
+
+  @Override
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+    // Nobody else could have them; and what skips rows reads one table.
+    return temporary(keys)
+        ? LockedRows.uncontended(
+            mixed(keys, lasting -> inner.lock(lasting, strength, policy, existingOnly).values()))
+        : inner.lock(keys, strength, policy, existingOnly);
+  }
+
+  @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    if (!temporary(reads) && !temporary(Lists.map(locks, KeyLock::key))) {
+      inner.prefetch(reads, locks);
+    }
+  }
+
+  @Override
+  public boolean presumeVacant(List<byte[]> keys) {
+    return !temporary(keys) && inner.presumeVacant(keys);
+  }
+
+  @Override
+  public boolean patch(byte[] key, byte @Nullable [] patch) {
+    return !TemporaryRows.has(key) && inner.patch(key, patch);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, value);
+    } else {
+      inner.put(key, value);
+    }
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, value);
+    } else {
+      inner.putKeepingKeys(key, value);
+    }
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, null);
+    } else {
+      inner.delete(key);
+    }
+  }
+
+  @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, value);
+    } else {
+      inner.derive(key, value);
+    }
+  }
+
+  @Override
+  public void savepoint(String name) {
+    rows.savepoint(name);
+    inner.savepoint(name);
+  }
+
+  @Override
+  public void rollbackTo(String name) {
+    inner.rollbackTo(name);
+    rows.rollbackTo(name);
+  }
+
+  @Override
+  public void release(String name) {
+    inner.release(name);
+    rows.release(name);
+  }
+
+  @Override
+  public long commit(long notAfter) {
+    boolean committed = false;
+    try {
+      long at = inner.commit(notAfter);
+      committed = true;
+      return at;
+    } finally {
+      if (committed) {
+        rows.keep();
+      } else {
+        rows.revert();
+      }
+    }
+  }
+
+  @Override
+  public void rollback() {
+    rows.revert();
+    inner.rollback();
+  }
+}

@@ -1,0 +1,146 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Storage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What is done now and then: removes keys to which no catalog leads any more, and analyzes tables
+/// that have changed much. Every router does it; that two do it at once is harmless. Thread-safe.
+final class Upkeep {
+  private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
+  private static final Duration PAUSE = Duration.ofSeconds(60);
+
+  /// As PostgreSQL's `autovacuum_analyze_threshold` and `autovacuum_analyze_scale_factor`.
+  private static final long CHANGES_MIN = 50;
+
+  private static final double CHANGED_SHARE = 0.1;
+
+  private final StoredEngine engine;
+  private final Storage storage;
+  private final PhysicalClock clock;
+  // Rows that were changed by way of this process since the table was analyzed.
+  private final Map<Integer, Long> changes = new ConcurrentHashMap<>();
+  private final AtomicBoolean underWay = new AtomicBoolean();
+  private volatile long dueNanos;
+
+  Upkeep(StoredEngine engine) {
+    this.engine = engine;
+    this.storage = engine.storage();
+    this.clock = engine.clock();
+    this.dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
+  }
+
+  /// Somebody uses SQL: does in the background what is due. Never blocks.
+  void used() {
+    if (clock.monotonicNanos() - dueNanos >= 0 && underWay.compareAndSet(false, true)) {
+      Thread.ofVirtual().name("halcyon-sql-upkeep").start(this::run);
+    }
+  }
+
+  /// Removes what is unused, if nobody has used SQL for a while: who drops a table to make room may
+  /// not come back. Blocks.
+  void removeUnusedIfIdle() {
+    long now = clock.monotonicNanos();
+    if (now - dueNanos >= PAUSE.toNanos()) {
+      // Still due for whoever comes.
+      dueNanos = now;
+      if (StorageNumbers.mayBeUnused(storage)) {
+        removeUnused();
+      }
+    }
+  }
+
+  private void run() {
+    try {
+      removeUnused();
+      analyzeChanged();
+    } catch (HalcyonException | SqlError e) {
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("upkeep is put off");
+    } finally {
+      dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
+      underWay.set(false);
+    }
+  }
+
+  /// Rows were inserted, changed or removed.
+  ///
+  /// @param counts how many, by table
+  void changed(Map<Integer, Long> counts) {
+    counts.forEach((table, count) -> changes.merge(table, count, Long::sum));
+  }
+
+  /// Analyzes tables of which enough has changed for plans to be others.
+  ///
+  /// @return how many
+  int analyzeChanged() {
+    int analyzed = 0;
+    for (Map.Entry<Integer, Long> change : Map.copyOf(changes).entrySet()) {
+      int table = change.getKey();
+      TableStatistics known = engine.statistics().of(table);
+      double rows = known == null ? 0 : known.rows();
+      if (change.getValue() > CHANGES_MIN + CHANGED_SHARE * rows) {
+        changes.remove(table);
+        new AnalyzeRunner(engine, SessionContext.FOR_TEXTS, () -> false).run(table);
+        analyzed++;
+      }
+    }
+    return analyzed;
+  }
+
+  /// Removes what was dropped long enough ago, and drafts whose transactions are over.
+  ///
+  /// @return how many numbers or indexes were removed
+  int removeUnused() {
+    List<Unused> found = new ArrayList<>();
+    long now =
+        storage.look(transaction -> {
+          found.addAll(StorageNumbers.all(transaction));
+          return transaction.readTimestamp();
+        });
+    int removed = 0;
+    for (Unused unused : found) {
+      boolean gone =
+          unused.draft()
+              ? now - unused.at() >= HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS)
+                  && givenUp(unused)
+                  && remove(unused)
+              : remove(StorageNumbers.dated(storage, unused, now));
+      if (gone) {
+        removed++;
+      }
+    }
+    return removed;
+  }
+
+  private boolean givenUp(Unused draft) {
+    return storage.transact(transaction -> StorageNumbers.giveUp(transaction, draft));
+  }
+
+  private boolean remove(Unused unused) {
+    try {
+      storage.drop(unused.start(), unused.end(), unused.draft() ? 0 : unused.at());
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.OutOfRange) {
+        return false; // later
+      }
+      throw e;
+    }
+    storage.change(transaction -> StorageNumbers.removed(transaction, unused));
+    return true;
+  }
+}

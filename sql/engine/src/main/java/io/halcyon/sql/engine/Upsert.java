@@ -1,0 +1,346 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RowChecks;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.Triggers;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// `INSERT … ON CONFLICT`: finds out by the unique indexes and exclusion constraints that were
+/// named (or by all of them) which rows are there already, and leaves those alone or changes them.
+final class Upsert {
+  private final EngineTransaction transaction;
+  private final TableLayout layout;
+  private final TableDescriptor table;
+  private final BoundChange.@Nullable ConflictUpdate update;
+  private final RowChecks checks;
+  private final EvaluationContext context;
+  private final List<IndexDescriptor> arbiters;
+  private final List<IndexDescriptor> exclusions;
+  private final SpillingMap seen;
+  private BiConsumer<@Nullable Batch, Batch> listener = (_, _) -> {};
+
+  Upsert(
+      EngineTransaction transaction,
+      TableLayout layout,
+      BoundChange.Conflict conflict,
+      RowChecks checks,
+      EvaluationContext context) {
+    this.checks = checks;
+    this.transaction = transaction;
+    this.seen = transaction.changes().keySet();
+    this.layout = layout;
+    this.table = layout.table();
+    this.update = conflict.update();
+    this.context = context;
+    List<IndexDescriptor> all = arbiters(conflict);
+    this.arbiters = Lists.filter(all, IndexDescriptor::unique);
+    this.exclusions = Lists.filter(all, IndexDescriptor::excludes);
+    if (update != null && !exclusions.isEmpty()) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+    }
+    if (Lists.any(all, IndexDescriptor::deferrable)) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+    }
+  }
+
+  private List<IndexDescriptor> arbiters(BoundChange.Conflict conflict) {
+    List<IndexDescriptor> all =
+        Lists.filter(
+            table.indexes(), index -> index.isPublic() && (index.unique() || index.excludes()));
+    if (conflict.constraint() != null) {
+      List<IndexDescriptor> named =
+          all.stream().filter(index -> index.name().equals(conflict.constraint())).toList();
+      if (named.isEmpty()) {
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT,
+            "constraint \"%s\" for table \"%s\" does not exist"
+                .formatted(conflict.constraint(), table.name()),
+            conflict.at());
+      }
+      return named;
+    }
+    if (conflict.elements().isEmpty()) {
+      return all;
+    }
+    List<IndexDescriptor> found =
+        all.stream()
+            .filter(index -> index.unique() && layout.isOn(index.number(), conflict.elements()))
+            .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
+            // One that has all rows finds whatever a partial one would.
+            .sorted(Comparator.comparing(index -> index.predicate() != null))
+            .limit(update == null ? Long.MAX_VALUE : 1)
+            .toList();
+    if (found.isEmpty()) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "there is no unique or exclusion constraint matching the ON CONFLICT specification",
+          conflict.at());
+    }
+    return found;
+  }
+
+  /// @param changes is given rows as they were, or null for new ones, and as they are
+  void onChange(BiConsumer<@Nullable Batch, Batch> changes) {
+    listener = changes;
+  }
+
+  /// The statement begins.
+  void begin() {
+    if (update != null) {
+      triggers().statement(table, Event.UPDATE, update.assignments().keySet());
+    }
+  }
+
+  private Triggers triggers() {
+    return transaction.changes().triggered();
+  }
+
+  /// Inserts rows, which lack their generated columns.
+  ///
+  /// @param changed takes the rows that were inserted, and those that were changed, as they are
+  ///   now, with their versions
+  void insert(Batch rows, Consumer<Batch> changed) {
+    for (Batch portion : triggers().portions(table, rows)) {
+      Batch proposed = triggers().proposed(table, portion);
+      // A row that may not be there is an error even where another is in its place.
+      new PolicyChecks(checks.inserted(), context).accept(proposed);
+      transaction.changes().requireValid(table, proposed);
+      if (exclusions.isEmpty()) {
+
+        transaction.tables().locks().alike(proposed.size(), () -> place(proposed, changed));
+      } else {
+        placeOneByOne(proposed, changed);
+      }
+    }
+  }
+
+  /// Whether a row is excluded depends on which of those before it were.
+  private void placeOneByOne(Batch rows, Consumer<Batch> changed) {
+    rows.forEachRow(row -> {
+      if (!Lists.any(
+          exclusions, each -> transaction.changes().exclusions().exclude(table, each, row))) {
+        place(row, changed);
+      }
+    });
+  }
+
+  private void place(Batch rows, Consumer<Batch> changed) {
+    boolean[] conflicts = new boolean[rows.size()];
+    Map<Integer, byte[]> keyOf = new HashMap<>();
+    find(rows, conflicts, keyOf);
+    int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
+    Batch fresh = rows.select(inserted, inserted.length);
+    if (fresh.size() > 0) {
+      triggers().add(table, fresh);
+      listener.accept(null, fresh);
+    }
+    int[] met = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
+    Batch all = transaction.changes().withVersions(fresh, false);
+    if (update != null && met.length > 0) {
+      List<byte[]> keys =
+          Arrays.stream(met).mapToObj(row -> Objects.requireNonNull(keyOf.get(row))).toList();
+      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, met));
+    }
+    if (all.size() > 0) {
+      changed.accept(all);
+    }
+  }
+
+  /// Returns the rows that have some keys of the arbiter.
+  private Batch stored(List<byte[]> keys) {
+    Batch before = transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
+    if (before.size() != keys.size()) {
+      throw new SqlError(
+          SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
+    }
+    requireUnchanged(before);
+    // Unlike in PostgreSQL before WHERE, which could tell what is in them.
+    new PolicyChecks(checks.updating(), context).accept(before);
+    return before;
+  }
+
+  /// Rows as they are now.
+  ///
+  /// @param places of the proposed rows that they were changed for
+  private record Updated(Batch rows, int[] places) {}
+
+  /// Clients match the rows of `RETURNING` with those that they have sent by their order.
+  private Batch inProposedOrder(Batch fresh, int[] inserted, Updated updated) {
+    if (inserted.length == 0 || updated.places().length == 0) {
+      return inserted.length == 0 ? updated.rows() : fresh;
+    }
+    int[] places =
+        IntStream.concat(Arrays.stream(inserted), Arrays.stream(updated.places())).toArray();
+    int[] order =
+        IntStream.range(0, places.length)
+            .boxed()
+            .sorted(Comparator.comparingInt(row -> places[row]))
+            .mapToInt(Integer::intValue)
+            .toArray();
+    return Batches.concat(
+            List.of(fresh, updated.rows()), transaction.changes().stored(table).outputs())
+        .select(order, order.length);
+  }
+
+  /// Another part of the statement may have changed a row without its entry in the arbiter.
+  private void requireUnchanged(Batch before) {
+    if (transaction.changes().ofParts()) {
+      Batch own = new Batch(before.size(), before.columns().subList(0, table.columns().size()));
+      for (byte[] key : transaction.changes().keys(table, IndexDescriptor.PRIMARY, own)) {
+        if (key != null && transaction.changes().changedByStatement(key)) {
+          throw again();
+        }
+      }
+    }
+  }
+
+  /// Goes row by row: one that is not inserted takes none of its keys from those behind it.
+  private void find(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
+    List<List<byte[]>> keys = new ArrayList<>();
+    for (int row = 0; row < rows.size(); row++) {
+      keys.add(new ArrayList<>(arbiters.size()));
+    }
+    for (IndexDescriptor arbiter : arbiters) {
+      List<byte @Nullable []> ofIndex =
+          transaction.changes().uniqueKeys(table, arbiter.number(), rows);
+      for (int row = 0; row < rows.size(); row++) {
+        byte[] key = ofIndex.get(row);
+        if (key != null) {
+          keys.get(row).add(key);
+        }
+      }
+    }
+    List<byte[]> asked = keys.stream().flatMap(List::stream).toList();
+    Iterator<byte @Nullable []> found = entries(asked).iterator();
+    for (int row = 0; row < rows.size(); row++) {
+      for (byte[] key : keys.get(row)) {
+        boolean stored = found.next() != null;
+        boolean taken = seen.contains(key);
+        if (update != null
+            && (taken || (stored && transaction.changes().changedByStatement(key)))) {
+          throw again();
+        }
+        conflicts[row] |= stored || taken;
+        if (stored) {
+          keyOf.put(row, key);
+        }
+      }
+      if (update != null || !conflicts[row]) {
+        keys.get(row).forEach(seen::add);
+      }
+    }
+  }
+
+  private static SqlError again() {
+    return new SqlError(
+            SqlState.CARDINALITY_VIOLATION,
+            "ON CONFLICT DO UPDATE command cannot affect row a second time")
+        .withHint(
+            "Ensure that no rows proposed for insertion within the same command have"
+                + " duplicate constrained values.");
+  }
+
+  /// @param met which of the proposed rows have met the stored ones
+  private Updated update(
+      BoundChange.ConflictUpdate doing, Batch stored, Batch proposed, int[] met) {
+    Batch all = Batches.beside(stored, proposed.select(met, met.length));
+    int width = all.columns().size();
+    BoundExpression where = doing.where();
+    Vector wanted = where == null ? null : compiled(where, width).evaluate(all, context);
+    int[] kept =
+        IntStream.range(0, all.size())
+            .filter(row -> wanted == null || Boolean.TRUE.equals(wanted.get(row)))
+            .toArray();
+    Batch both = all.select(kept, kept.length);
+    if (kept.length == 0) {
+      return new Updated(both, kept);
+    }
+
+    int own = table.columns().size();
+    List<Vector> columns = new ArrayList<>(both.columns().subList(0, own));
+    SortedMap<Integer, BoundExpression> assignments = doing.assignments();
+    for (Map.Entry<Integer, BoundExpression> entry : assignments.entrySet()) {
+      columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
+    }
+    Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
+    Triggers.Done done =
+        triggers()
+            .update(
+                table,
+                before,
+                new Batch(both.size(), columns),
+                assignments.keySet(),
+                this::admitUpdated);
+    listener.accept(done.of(before), done.rows());
+    int[] changed = done.places();
+    IntStream left =
+        changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
+    return new Updated(
+        transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
+  }
+
+  private void admitUpdated(Batch rows) {
+    if (!transaction.tables().router().rejected(table, rows, context).isEmpty()) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "invalid ON UPDATE specification")
+          .withDetail("ON CONFLICT DO UPDATE cannot move a row to another partition.");
+    }
+    new PolicyChecks(checks.updated(), context).accept(rows);
+  }
+
+  private CompiledExpression compiled(BoundExpression expression, int width) {
+    return CompiledExpression.folded(expression, width, context);
+  }
+
+  /// `DO NOTHING` locks only the keys that seem free: else all who make sure of the same rows would
+  /// wait for each other, also in cycles.
+  private List<byte @Nullable []> entries(List<byte[]> keys) {
+    if (update != null || !transaction.readsAnew() || !transaction.tables().locks().locksKeys()) {
+      return transaction.changes().entries(keys);
+    }
+    // Not by the statement's snapshot: it may have waited since for one that has freed a key.
+    long snapshot = transaction.storage().swapSnapshot(0);
+    List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
+    var _ = transaction.storage().swapSnapshot(snapshot);
+    List<Integer> open = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      if (found.get(i) == null || transaction.changes().changedByStatement(keys.get(i))) {
+        open.add(i);
+      }
+    }
+    List<byte @Nullable []> latest = transaction.changes().entries(Lists.map(open, keys::get));
+    for (int i = 0; i < open.size(); i++) {
+      found.set(open.get(i), latest.get(i));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,95 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.table.VectorTraining;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Starts a `REINDEX INDEX` job for each vector index that has outgrown its centroids, as the
+/// table's owner. An index that was created on an empty table is trained this way.
+record VectorRetraining(StoredEngine engine) {
+  /// Checks the tables that were just analyzed. Does not wait for the jobs.
+  void check(Map<Integer, TableStatistics> analyzed) {
+    analyzed.forEach((table, statistics) -> {
+      if (statistics.rows() > VectorTraining.UNTRAINED_VECTORS_MAX) {
+        check(table, statistics.rows());
+      }
+    });
+  }
+
+  private void check(int tableId, long rows) {
+    CatalogSnapshot catalog = engine.catalog();
+    if (!(catalog.find(tableId) instanceof TableDescriptor known)
+        || known.partitioned()
+        || vectorIndexes(known).isEmpty()) {
+      return;
+    }
+    EngineTransaction look = engine.lookWithoutLease(catalog.databaseOf(known));
+    try {
+      if (look.snapshot().find(tableId) instanceof TableDescriptor table) {
+        EvaluationContext context = Executor.contextWithoutTables(SessionContext.FOR_TEXTS);
+        for (IndexDescriptor index : vectorIndexes(table)) {
+          if (VectorTraining.isDue(
+              look.layout(tableId), index.number(), rows, look.storage(), context)) {
+            start(table, index, look);
+          }
+        }
+      }
+    } finally {
+      look.end();
+    }
+  }
+
+  private static List<IndexDescriptor> vectorIndexes(TableDescriptor table) {
+    return Lists.filter(table.indexes(), index -> index.vector() != null);
+  }
+
+  private void start(TableDescriptor table, IndexDescriptor index, EngineTransaction look) {
+    CatalogSnapshot catalog = look.snapshot();
+    DatabaseDescriptor database = catalog.database();
+    String statement =
+        "REINDEX INDEX %s.%s"
+            .formatted(
+                QuotedName.of(catalog.schemaName(table.schema())), QuotedName.of(index.name()));
+    // The first snapshot has a job that has ended since; the second, one that has begun.
+    List<Job> jobs = new ArrayList<>(JobStore.jobs(look.storage()));
+    jobs.addAll(engine.storage().look(JobStore::jobs));
+    if (Lists.any(
+        jobs,
+        job ->
+            job.end() == null
+                && job.statement().equals(statement)
+                && job.asker().databaseId() == database.id())) {
+      return;
+    }
+    Job.Asker owner =
+        new Job.Asker(
+            catalog.owner(table.id()).name(),
+            true,
+            database.name(),
+            database.id(),
+            List.of(),
+            "UTC",
+            SessionContext.DateOrder.MDY,
+            1,
+            1_000 * (engine.clock().wallMillis() - 1_000 * Calendar.EPOCH_SECONDS),
+            Map.of());
+    engine
+        .jobs()
+        .startInBackground(statement, new RowWork(look.layout(table.id()), catalog, null), owner);
+  }
+}

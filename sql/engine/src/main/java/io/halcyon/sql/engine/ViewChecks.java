@@ -1,0 +1,38 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.table.RowConditions;
+import io.halcyon.sql.value.Batch;
+
+/// Requires of rows that were written through views what their `CHECK OPTION`s demand.
+record ViewChecks(Target target, TableDescriptor table, EvaluationContext context) {
+
+  /// @param rows whose first columns are the table's
+  /// @throws SqlError 44000
+  void require(Batch rows) {
+    for (Target.View view : target.views().reversed()) {
+      BoundExpression check = view.check();
+      if (check == null || rows.size() == 0) {
+        continue;
+      }
+      BoundExpression unmet = new BoundExpression.IsTruth(check.at(), check, true, true);
+      Batch failing =
+          CompiledExpression.folded(unmet, rows.columns().size(), context).filter(rows, context);
+      if (failing.size() > 0) {
+        // Its subject keeps the row from who may not read the table.
+        throw new SqlError(
+                SqlState.WITH_CHECK_OPTION_VIOLATION,
+                "new row violates check option for view \"%s\"".formatted(view.relation().name()))
+            .withDetail(RowConditions.failing(table, failing, 0, context))
+            .about(
+                new SqlError.Subject(target.relation().schema(), table.name(), null, null, null));
+      }
+    }
+  }
+}

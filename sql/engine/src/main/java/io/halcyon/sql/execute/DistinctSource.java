@@ -1,0 +1,132 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Order;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Of rows that are not distinct the first. When there is no room for more of them, all others go
+/// to disk, parted by hashes, and follow when the input has ended. Owned by one thread.
+final class DistinctSource implements BatchSource {
+  static final int ENTRY_BYTES = 120;
+
+  private final BatchSource input;
+  private final List<SqlType> types;
+  private final boolean canSpill;
+  private final OperatorMemory memory;
+  private final Set<GroupKey> seen = new HashSet<>();
+  private @Nullable Parts parts;
+  private @Nullable BatchSource parted;
+
+  DistinctSource(BatchSource input, List<SqlType> types, OperatorMemory memory) {
+    this.input = input;
+    this.types = types;
+    this.canSpill = memory.canSpill(types);
+    this.memory = memory;
+    for (SqlType type : types) {
+      if (!Order.exists(type)) {
+        throw new SqlError(
+            SqlState.UNDEFINED_FUNCTION,
+            "could not identify an equality operator for type " + type);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    BatchSource rest = parted;
+    while (rest == null) {
+      Batch rows = input.next();
+      if (rows == null) {
+        rest = others();
+        parted = rest;
+        break;
+      }
+      Batch first = first(rows);
+      if (first.size() > 0) {
+        return first;
+      }
+    }
+    Batch rows = rest.next();
+    if (rows == null) {
+      memory.close();
+    }
+    return rows;
+  }
+
+  private Batch first(Batch rows) {
+    int[] kept = new int[rows.size()];
+    int count = 0;
+    for (int row = 0; row < rows.size(); row++) {
+      Parts others = parts;
+      if (others != null) {
+        putAside(rows, row, others);
+        break;
+      }
+      @Nullable Object[] values = rows.row(row);
+      if (seen.add(GroupKey.of(types, values))) {
+        kept[count++] = row;
+        keep(values);
+      }
+    }
+    return rows.select(kept, count);
+  }
+
+  /// Reserves room for a row that was seen first.
+  private void keep(@Nullable Object[] values) {
+    if (!memory.offer(values, ENTRY_BYTES)) {
+      if (canSpill) {
+        parts = new Parts(memory, types);
+      } else {
+        memory.keep(values, ENTRY_BYTES);
+      }
+    }
+  }
+
+  /// Writes those rows to disk that have not been seen.
+  ///
+  /// @param from the first that is looked at
+  private void putAside(Batch rows, int from, Parts others) {
+    int[] of = new int[rows.size()];
+    Arrays.fill(of, Parts.NONE);
+    for (int row = from; row < of.length; row++) {
+      GroupKey key = GroupKey.of(types, rows.row(row));
+      if (!seen.contains(key)) {
+        of[row] = others.of(key.hashCode());
+      }
+    }
+    others.add(rows, of);
+  }
+
+  /// Returns the rows that had no room, when all have been there.
+  private BatchSource others() {
+    seen.clear();
+    memory.release();
+    Parts others = parts;
+    return others == null
+        ? BatchSource.ofAll(List::of)
+        : new PartByPart(
+            part -> new DistinctSource(others.read(part), types, memory.ofPart(memory.level() + 1)),
+            others);
+  }
+
+  @Override
+  public void close() {
+    input.close();
+    BatchSource rest = parted;
+    if (rest != null) {
+      rest.close();
+    }
+    memory.close();
+  }
+}

@@ -1,0 +1,187 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
+import io.halcyon.sql.plan.explain.OperatorProfile;
+import io.halcyon.sql.plan.optimizer.Optimizer;
+import io.halcyon.sql.plan.optimizer.PlanCache;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the plans that the {@link Optimizer} chooses for the queries of one statement, on its
+/// thread.
+public final class Executor implements EvaluationContext.Subqueries {
+  private final Tables tables;
+  private final MemoryBudget budget;
+  private final WithQueries withQueries = new WithQueries(this);
+  private final Subplans subplans = new Subplans(this, withQueries::changeByRound);
+  private final LockRows locks = new LockRows(this);
+  private final OperatorFactory operators = new OperatorFactory(this);
+  private final Optimizer optimizer;
+  private final @Nullable ExecutionProfile profile;
+  private boolean begun;
+  private boolean rowByRow;
+  private ChangedRows changes =
+      changed -> {
+        throw new IllegalStateException("a query that changes rows: " + changed.name());
+      };
+
+  /// Makes the changes within a statement's `WITH`.
+  public interface ChangedRows {
+    /// Returns what a change returns; makes it if it was not made yet.
+    BatchSource rows(BoundQuery.Changed changed);
+  }
+
+  public Executor(Tables tables, MemoryBudget budget) {
+    this(tables, budget, new PlanCache(null), null);
+  }
+
+  /// @param budget asked before each batch of each step whether the statement is to go on
+  /// @param profile takes what the operators do; null unless the statement is explained
+  public Executor(
+      Tables tables, MemoryBudget budget, PlanCache plans, @Nullable ExecutionProfile profile) {
+    this.tables = tables;
+    this.budget = budget;
+    this.optimizer = new Optimizer(tables, budget.bytesMax(), plans);
+    this.profile = profile;
+  }
+
+  /// Says who makes the changes within the statement's `WITH`.
+  public void makeChanges(ChangedRows by) {
+    changes = by;
+  }
+
+  /// Returns an executor of queries that read no tables.
+  public static Executor withoutTables() {
+    return new Executor(Tables.NONE, MemoryBudget.alone(1L << 30));
+  }
+
+  /// Returns a context for expressions that read no tables and have no parameters.
+  public static EvaluationContext contextWithoutTables(SessionContext session) {
+    return withoutTables().context(session, List.of());
+  }
+
+  /// Returns the context in which the statement's expressions are evaluated.
+  public EvaluationContext context(SessionContext session, List<@Nullable Object> parameters) {
+    return new EvaluationContext(session, parameters, this, List.of(), budget);
+  }
+
+  /// Returns all rows of a query, a batch at a time, all of them kept.
+  public List<Batch> all(BoundQuery query, EvaluationContext context) {
+    return Sources.all(open(query, context), budget);
+  }
+
+  /// Returns all rows of a query as one batch.
+  public Batch whole(BoundQuery query, EvaluationContext context) {
+    return Sources.whole(open(query, context), query.columns(), budget);
+  }
+
+  /// Opens a query.
+  public BatchSource open(BoundQuery query, EvaluationContext context) {
+    // The first is the statement's own, and contains those that follow.
+    rowByRow |= !begun && VolatileCalls.in(query).shareState(_ -> false);
+    begun = true;
+    PhysicalPlan plan = optimizer.statement(query, context);
+    locks.planned(query, plan);
+    return open(plan, context);
+  }
+
+  /// Opens a query whose volatile calls for a row are made only when that row is asked for.
+  public BatchSource openRowByRow(BoundQuery query, EvaluationContext context) {
+    rowByRow = true;
+    return open(query, context);
+  }
+
+  /// Opens a query whose volatile calls are made a row at a time, and gathers its rows to batches.
+  public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
+    return Sources.gathered(openRowByRow(query, context), query.columns());
+  }
+
+  /// Returns whether each step with volatile calls passes on a row before it takes the next.
+  boolean isRowByRow() {
+    return rowByRow;
+  }
+
+  @Override
+  public IntFunction<List<@Nullable Object[]>> rows(
+      BoundExpression.Subquery subquery, Batch around, EvaluationContext context) {
+    return subplans.rows(subquery, around, context);
+  }
+
+  @Override
+  public boolean hasAnswered(BoundExpression.Subquery subquery) {
+    return subplans.hasAnswered(subquery);
+  }
+
+  /// Reserves room for rows that are kept.
+  public void keep(Batch rows) {
+    budget.reserve(rows);
+  }
+
+  /// Returns room for rows that a change keeps, and that can go to disk.
+  public OperatorMemory room() {
+    return budget.operator(_ -> {});
+  }
+
+  public LockRows locks() {
+    return locks;
+  }
+
+  MemoryBudget budget() {
+    return budget;
+  }
+
+  /// Returns the memory of an operator that can spill.
+  OperatorMemory memory(PhysicalPlan plan) {
+    return budget.operator(profile == null ? _ -> {} : profile.of(plan)::spilled);
+  }
+
+  /// Tells `EXPLAIN ANALYZE` about a choice that an adaptive operator has made.
+  void report(PhysicalPlan plan, Consumer<OperatorProfile> choice) {
+    if (profile != null) {
+      choice.accept(profile.of(plan));
+    }
+  }
+
+  public Optimizer optimizer() {
+    return optimizer;
+  }
+
+  Subplans subplans() {
+    return subplans;
+  }
+
+  WithQueries withQueries() {
+    return withQueries;
+  }
+
+  ChangedRows changes() {
+    return changes;
+  }
+
+  Tables tables() {
+    return tables;
+  }
+
+  /// Starts a plan. It may be opened any number of times.
+  BatchSource open(PhysicalPlan plan, EvaluationContext context) {
+    return watched(plan, operators.open(plan, context));
+  }
+
+  /// Makes the rows of an operator cancellable, and counts them for `EXPLAIN ANALYZE`.
+  BatchSource watched(PhysicalPlan plan, BatchSource rows) {
+    return Sources.cancellable(profile == null ? rows : profile.measure(plan, rows), budget);
+  }
+}

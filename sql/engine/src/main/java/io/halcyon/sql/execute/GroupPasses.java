@@ -1,0 +1,162 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.aggregate.Aggregates;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Aggregate;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Groups rows by sorting them, for aggregates that want their rows in an order or distinct, or
+/// that keep them all. There is a pass for each order that is wanted; between several, the rows and
+/// the groups so far wait, on disk if need be. Groups come in the order of their keys. Owned by one
+/// thread.
+final class GroupPasses implements BatchSource {
+  private final BoundQuery.Group group;
+  private final BatchSource input;
+  private final EvaluationContext context;
+  private final OperatorMemory memory;
+  private final List<Spool> spools = new ArrayList<>();
+  // Of the groups so far, and where the query's columns are among them.
+  private final List<OutputColumn> columns;
+  private final int[] places;
+  private @Nullable BatchSource groups;
+
+  /// @param filter for which rows the order's keys are computed; null for all
+  /// @param own the number of the one aggregate that it is for; -1 if for any
+  private record Pass(List<SortKey> order, @Nullable BoundExpression filter, int own) {
+    static final Pass AS_THEY_COME = new Pass(List.of(), null, -1);
+  }
+
+  GroupPasses(
+      BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
+    this.group = group;
+    this.input = input;
+    this.context = context;
+    this.memory = memory;
+    this.columns = new ArrayList<>(group.columns().subList(0, group.keys().size()));
+    this.places = IntStream.range(0, group.columns().size()).toArray();
+  }
+
+  /// Returns the numbers of the aggregates of each pass.
+  private static Map<Pass, List<Integer>> passes(List<Aggregate> aggregates) {
+    Map<Pass, List<Integer>> passes = new LinkedHashMap<>();
+    List<Integer> anywhere = new ArrayList<>();
+    for (int i = 0; i < aggregates.size(); i++) {
+      Aggregate aggregate = aggregates.get(i);
+      List<SortKey> order = SortedAggregate.order(aggregate);
+      List<SqlType> types = Lists.map(aggregate.arguments(), BoundExpression::type);
+      if (order.isEmpty()
+          && Aggregates.merges(aggregate.function(), types)
+          && Conjuncts.movable(aggregate)) {
+        anywhere.add(i);
+      } else {
+        // Each aggregate draws its own random numbers.
+        Pass pass =
+            order.stream().allMatch(key -> AddedColumns.isColumn(key.expression()))
+                ? new Pass(order, null, -1)
+                : new Pass(order, aggregate.filter(), Conjuncts.movable(aggregate) ? -1 : i);
+        passes.computeIfAbsent(pass, _ -> new ArrayList<>()).add(i);
+      }
+    }
+    // Last, as its results need not wait then: they are often arrays of rows, which cannot on disk.
+    List<Integer> unordered = passes.remove(Pass.AS_THEY_COME);
+    if (unordered != null) {
+      passes.put(Pass.AS_THEY_COME, unordered);
+    }
+    passes.values().iterator().next().addAll(anywhere);
+    return passes;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (groups == null) {
+      begin();
+    }
+    Batch found = Objects.requireNonNull(groups).next();
+    if (found == null) {
+      close();
+    }
+    return found;
+  }
+
+  /// Makes all passes but the last.
+  private void begin() {
+    Map<Pass, List<Integer>> passes = passes(group.aggregates());
+    List<OutputColumn> given = group.input().columns();
+    AddedColumns keyed = new AddedColumns(input, given, given.size(), context);
+    List<SortKey> keys = keyed.grouping(group.keys());
+    Spool rows = passes.size() > 1 ? spooled(keyed.rows(), keyed.types()) : null;
+    Spool earlier = null;
+    for (Map.Entry<Pass, List<Integer>> pass : passes.entrySet()) {
+      if (groups != null) {
+        Spool all = spooled(groups, HashJoin.types(columns));
+        if (earlier != null) {
+          earlier.close();
+        }
+        earlier = all;
+      }
+      AddedColumns added =
+          new AddedColumns(
+              rows == null ? keyed.rows() : rows.read(), keyed.columns(), given.size(), context);
+      List<SortedAggregate> aggregates = aggregates(pass.getKey(), pass.getValue(), added, keys);
+      groups =
+          new SortedGroups(
+              added.rows(),
+              keys,
+              aggregates,
+              earlier == null ? null : earlier.read(),
+              List.copyOf(columns));
+    }
+    groups = Sources.rearranged(Objects.requireNonNull(groups), places);
+  }
+
+  private Spool spooled(BatchSource rows, List<SqlType> types) {
+    spools.add(new Spool(types, memory.another()));
+    return spools.getLast().fill(rows);
+  }
+
+  /// Sorts the rows for a pass, and adds what its aggregates look at.
+  private List<SortedAggregate> aggregates(
+      Pass pass, List<Integer> numbers, AddedColumns rows, List<SortKey> keys) {
+    int early = rows.filter(pass.filter());
+    rows.sort(keys, Lists.map(pass.order(), key -> rows.place(key, early)), memory.another());
+    List<SortedAggregate> aggregates = new ArrayList<>();
+    for (int number : numbers) {
+      Aggregate aggregate = group.aggregates().get(number);
+      int filter =
+          Objects.equals(aggregate.filter(), pass.filter())
+              ? early
+              : rows.filter(aggregate.filter());
+      aggregates.add(new SortedAggregate(aggregate, filter, rows, context, memory.another()));
+      places[keys.size() + number] = columns.size();
+      columns.add(group.columns().get(keys.size() + number));
+    }
+    return aggregates;
+  }
+
+  @Override
+  public void close() {
+    input.close();
+    if (groups != null) {
+      groups.close();
+    }
+    groups = Sources.of(List.of());
+    spools.forEach(Spool::close);
+  }
+}

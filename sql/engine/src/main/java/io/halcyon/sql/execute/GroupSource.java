@@ -1,0 +1,77 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/// Groups rows and aggregates over them. Where each row can be taken in by itself, only the states
+/// of the aggregates are kept; an aggregate that wants its rows in an order, or distinct, has them
+/// sorted. Stateless.
+final class GroupSource {
+  private GroupSource() {}
+
+  static BatchSource of(
+      BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
+    if (!GroupStates.streams(group)) {
+      return kept(group, input, context, memory);
+    }
+    int width = group.input().columns().size();
+    GroupStates states = new GroupStates(group.keys(), group.aggregates(), width, context);
+    return new StreamedGroups(
+        group.columns(), HashJoin.types(group.input().columns()), states, input, memory);
+  }
+
+  /// Keeps only the columns that are looked at: the others would take room, be they NULL.
+  private static BatchSource kept(
+      BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
+    List<BoundExpression> looking = new ArrayList<>(group.keys());
+    looking.addAll(group.aggregates());
+    if (!looking.stream().allMatch(Conjuncts::movable)) {
+      return new GroupPasses(group, input, context, memory);
+    }
+    BitSet needed = new BitSet();
+    looking.forEach(expression -> Conjuncts.columns(expression, needed));
+    List<Integer> ordinals = needed.stream().boxed().toList();
+    List<OutputColumn> columns = ordinals.stream().map(group.input().columns()::get).toList();
+    UnaryOperator<BoundExpression> narrowed =
+        expression ->
+            Conjuncts.substitute(
+                expression,
+                ordinal -> {
+                  int place = ordinals.indexOf(ordinal);
+                  OutputColumn column = columns.get(place);
+                  return new BoundExpression.Column(
+                      expression.at(),
+                      column.type(),
+                      column.modifier(),
+                      0,
+                      place,
+                      "",
+                      column.name());
+                });
+    BoundQuery.Group narrow =
+        new BoundQuery.Group(
+            new BoundQuery.Rows(columns, List.of()),
+            group.columns(),
+            group.keys().stream().map(narrowed).toList(),
+            group.aggregates().stream()
+                .map(narrowed)
+                .map(BoundExpression.Aggregate.class::cast)
+                .toList());
+    BatchSource rows =
+        Sources.mapped(
+            input,
+            batch -> new Batch(batch.size(), ordinals.stream().map(batch.columns()::get).toList()));
+    return new GroupPasses(narrow, rows, context, memory);
+  }
+}

@@ -1,0 +1,137 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Join.Kind;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Joins each row of the left with the rows of a query that looks at it. What several rows give is
+/// put together, since a batch may cost what stands above a round trip; but not much more is read
+/// ahead than has been taken, and nothing if the query has effects. Owned by one thread.
+final class LateralJoin implements BatchSource {
+  private static final long GATHERED_BYTES_MAX = 256 << 10;
+
+  private final BatchSource left;
+  private final Function<Batch, IntFunction<BatchSource>> right;
+  private final BoundQuery.Join join;
+  private final @Nullable CompiledExpression condition;
+  private final int gatheredMax;
+  private final EvaluationContext context;
+  private int gathered = 1;
+  private @Nullable Batch rows;
+  private IntFunction<BatchSource> ofRows = _ -> BatchSource.of(Batch.SINGLE_ROW);
+  private int at;
+
+  // Of the row at which it is; null until they are asked for.
+  private @Nullable BatchSource partners;
+  private boolean found;
+
+  /// @param right returns what opens the query for the rows of a batch, by their numbers
+  LateralJoin(
+      BatchSource left,
+      Function<Batch, IntFunction<BatchSource>> right,
+      BoundQuery.Join join,
+      EvaluationContext context) {
+    this.left = left;
+    this.right = right;
+    this.join = join;
+    BoundExpression on = join.condition();
+    this.condition =
+        on == null ? null : CompiledExpression.folded(on, join.columns().size(), context);
+    this.gatheredMax = Repeatable.is(join) ? Batch.ROWS : 1;
+    this.context = context;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    while (true) {
+      Batch now = rows;
+      if (now == null || at == now.size()) {
+        Batch next = left.next();
+        rows = next;
+        at = 0;
+        if (next == null) {
+          return null;
+        }
+        ofRows = right.apply(next);
+        continue;
+      }
+      List<Batch> some = some(now);
+      if (!some.isEmpty()) {
+        return Batches.concat(some, join.columns());
+      }
+    }
+  }
+
+  /// Returns more of what the rows of a batch are joined to.
+  private List<Batch> some(Batch lefts) {
+    List<Batch> some = new ArrayList<>();
+    int count = 0;
+    long bytes = 0;
+    while (at < lefts.size() && count < gathered && bytes < GATHERED_BYTES_MAX) {
+      Batch joined = joined(lefts);
+      if (joined != null && joined.size() > 0) {
+        some.add(joined);
+        count += joined.size();
+        // The values of the left are held anyway.
+        List<Vector> columns = joined.columns();
+        bytes +=
+            Footprint.of(
+                new Batch(joined.size(), columns.subList(lefts.columns().size(), columns.size())));
+      }
+    }
+    gathered = Math.min(gatheredMax, gathered + count);
+    return some;
+  }
+
+  /// Returns more of what the row under way is joined to; after the last of it goes on to the next.
+  private @Nullable Batch joined(Batch lefts) {
+    BatchSource source = partners;
+    if (source == null) {
+      source = ofRows.apply(at);
+      partners = source;
+      found = false;
+    }
+    Batch batch = source.next();
+    if (batch == null) {
+      source.close();
+      partners = null;
+      int[] row = {at++};
+      return join.kind() == Kind.LEFT && !found
+          ? Batches.beside(lefts.select(row, 1), Batches.nulls(join.right().columns(), 1))
+          : null;
+    }
+    Batch both = Batches.beside(lefts.select(repeated(at, batch.size()), batch.size()), batch);
+    if (condition != null) {
+      both = condition.filter(both, context);
+    }
+    found |= both.size() > 0;
+    return both;
+  }
+
+  private static int[] repeated(int row, int count) {
+    int[] rows = new int[count];
+    java.util.Arrays.fill(rows, row);
+    return rows;
+  }
+
+  @Override
+  public void close() {
+    left.close();
+    if (partners != null) {
+      partners.close();
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SpillFile;
+import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Locks the candidates of a {@link LockPlan}, no more at a time than may still be taken, and
+/// returns those that are still rows of its query. Owned by one thread.
+final class LockingSource implements BatchSource {
+  private final Executor executor;
+  private final LockPlan plan;
+  private final List<@Nullable RowLocker> lockers = new ArrayList<>();
+  private final List<OutputColumn> columns;
+  private final BitSet needed;
+  private final EvaluationContext context;
+  private BatchSource candidates;
+  private @Nullable OperatorMemory detached;
+  private long wanted;
+  private long demand = Long.MAX_VALUE;
+  private @Nullable Batch ahead;
+  private int from;
+
+  /// @param columns of the plan's query
+  /// @param needed those of them that are looked at
+  /// @param wanted how many rows will be taken, as far as known
+  LockingSource(
+      Executor executor,
+      LockPlan plan,
+      BatchSource candidates,
+      List<OutputColumn> columns,
+      BitSet needed,
+      long wanted,
+      EvaluationContext context) {
+    this.executor = executor;
+    this.plan = plan;
+    this.candidates = candidates;
+    this.columns = columns;
+    this.needed = needed;
+    this.wanted = wanted;
+    this.context = context;
+    for (LockPlan.Input input : plan.inputs()) {
+      lockers.add(
+          input.locked() == null ? null : executor.tables().locker(input.locked(), context));
+    }
+  }
+
+  void demand(long rows) {
+    demand = rows;
+  }
+
+  /// Reads the candidates to their end, into memory or a temporary file.
+  void detach() {
+    if (detached != null) {
+      return;
+    }
+    OperatorMemory memory = executor.budget().operator(_ -> {});
+    detached = memory;
+    List<SqlType> types = Lists.map(plan.candidates().columns(), OutputColumn::type);
+    List<Batch> kept = new ArrayList<>();
+    SpillFile file = null;
+    try (BatchSource rest = candidates) {
+      candidates = Sources.of(List.of());
+      for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
+        if (file == null && memory.offer(batch, 0)) {
+          kept.add(batch);
+        } else if (memory.canSpill(types)) {
+          file = Objects.requireNonNullElseGet(file, () -> memory.file(types));
+          file.write(batch);
+        } else {
+          memory.keep(batch);
+          kept.add(batch);
+        }
+      }
+    }
+    candidates =
+        file == null ? Sources.of(kept) : Sources.chain(List.of(Sources.of(kept), file.read()));
+    lockers.stream().filter(Objects::nonNull).forEach(RowLocker::detach);
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    while (true) {
+      Batch rows = ahead;
+      if (rows == null || from == rows.size()) {
+        rows = candidates.next();
+        ahead = rows;
+        from = 0;
+      }
+      if (rows == null) {
+        return null;
+      }
+      int count =
+          Math.clamp(Math.min(demand, wanted > 0 ? wanted : Long.MAX_VALUE), 1, rows.size() - from);
+      Batch taken = locked(rows.between(from, from + count));
+      from += count;
+      wanted -= taken.size();
+      if (taken.size() > 0) {
+        return taken;
+      }
+    }
+  }
+
+  private Batch locked(Batch candidates) {
+    Batch rows = candidates;
+    List<Batch> inputs = new ArrayList<>(Lists.map(plan.inputs(), input -> input.of(candidates)));
+    BitSet changed = new BitSet();
+    for (int i = 0; i < inputs.size() && rows.size() > 0; i++) {
+      RowLocker locker = lockers.get(i);
+      if (locker == null) {
+        continue;
+      }
+      RowLocker.Locked locked = locker.lock(inputs.get(i));
+      int[] places = locked.places();
+      if (places.length < rows.size()) {
+        rows = rows.select(places, places.length);
+        inputs.replaceAll(input -> input.select(places, places.length));
+        changed = selected(changed, places);
+      }
+      inputs.set(i, locked.rows());
+      changed.or(locked.changed());
+    }
+    Batch own = new Batch(rows.size(), rows.columns().subList(0, columns.size()));
+    if (changed.isEmpty()) {
+      return own;
+    }
+    List<Batch> parts = new ArrayList<>();
+    for (int row = 0; row < own.size(); row++) {
+      parts.add(changed.get(row) ? rechecked(inputs, row) : own.between(row, row + 1));
+    }
+    return Batches.concat(parts, columns);
+  }
+
+  private static BitSet selected(BitSet marks, int[] places) {
+    BitSet selected = new BitSet();
+    for (int row = 0; row < places.length; row++) {
+      selected.set(row, marks.get(places[row]));
+    }
+    return selected;
+  }
+
+  /// Returns what the query makes of one row of each input: one row, or none.
+  private Batch rechecked(List<Batch> inputs, int row) {
+    BoundQuery query =
+        plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
+    return Sources.whole(
+        executor.open(executor.optimizer().once(query, needed, context), context), columns);
+  }
+
+  @Override
+  public void close() {
+    candidates.close();
+  }
+}

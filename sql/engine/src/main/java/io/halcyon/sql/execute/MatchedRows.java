@@ -1,0 +1,127 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of the left side that the right has, or has not. The right's rows are counted in
+/// memory; when there is no room for more of them, all others of both sides go to disk, parted by
+/// hashes, and follow when the left has ended. Owned by one thread.
+final class MatchedRows implements BatchSource {
+  private final BatchSource left;
+  private final BatchSource right;
+  private final Kind kind;
+  private final OperatorMemory memory;
+  private final Map<GroupKey, long[]> counts = new HashMap<>();
+  private final Parts lefts;
+  private final Parts rights;
+  private boolean full;
+  private @Nullable BatchSource rows;
+
+  /// @param wanted whether rows are wanted that the right has
+  /// @param all whether a row of the right counts for one of the left only
+  record Kind(List<SqlType> types, boolean wanted, boolean all) {}
+
+  MatchedRows(BatchSource left, BatchSource right, Kind kind, OperatorMemory memory) {
+    this.left = left;
+    this.right = right;
+    this.kind = kind;
+    this.memory = memory;
+    this.lefts = new Parts(memory, kind.types());
+    this.rights = new Parts(memory, kind.types());
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (rows == null) {
+      try (right) {
+        for (Batch some = right.next(); some != null; some = right.next()) {
+          count(some);
+        }
+      }
+      rows =
+          Sources.chain(List.of(Sources.mapped(left, this::matched), Sources.lazily(this::others)));
+    }
+    Batch found = rows.next();
+    if (found == null) {
+      memory.close();
+    }
+    return found;
+  }
+
+  private void count(Batch some) {
+    int[] parts = new int[some.size()];
+    for (int row = 0; row < parts.length; row++) {
+      @Nullable Object[] values = some.row(row);
+      GroupKey key = GroupKey.of(kind.types(), values);
+      long[] count = counts.get(key);
+      parts[row] = count == null && full ? rights.of(key.hashCode()) : Parts.NONE;
+      if (count != null) {
+        count[0]++;
+      } else if (!full) {
+        // Also the one that has no room: each level gets somewhere, however large rows are.
+        counts.put(key, new long[] {1});
+        keep(values);
+      }
+    }
+    rights.add(some, parts);
+  }
+
+  private void keep(@Nullable Object[] values) {
+    if (!memory.offer(values, DistinctSource.ENTRY_BYTES)) {
+      full = memory.canSpill(kind.types());
+      if (!full) {
+        memory.keep(values, DistinctSource.ENTRY_BYTES);
+      }
+    }
+  }
+
+  private Batch matched(Batch some) {
+    int[] parts = new int[some.size()];
+    int[] kept = new int[some.size()];
+    int size = 0;
+    for (int row = 0; row < parts.length; row++) {
+      GroupKey key = GroupKey.of(kind.types(), some.row(row));
+      long[] count = counts.get(key);
+      parts[row] = count == null && full ? lefts.of(key.hashCode()) : Parts.NONE;
+      boolean has = count != null && (!kind.all() || count[0]-- > 0);
+      if (parts[row] == Parts.NONE && has == kind.wanted()) {
+        kept[size++] = row;
+      }
+    }
+    lefts.add(some, parts);
+    return some.select(kept, size);
+  }
+
+  /// Returns what comes of the rows that had no room, when all have been there.
+  private BatchSource others() {
+    counts.clear();
+    memory.release();
+    return full
+        ? new PartByPart(
+            part ->
+                new MatchedRows(
+                    lefts.read(part), rights.read(part), kind, memory.ofPart(memory.level() + 1)),
+            lefts,
+            rights)
+        : Sources.of(List.of());
+  }
+
+  @Override
+  public void close() {
+    left.close();
+    right.close();
+    if (rows != null) {
+      rows.close();
+    }
+    rows = Sources.of(List.of());
+    memory.close();
+  }
+}

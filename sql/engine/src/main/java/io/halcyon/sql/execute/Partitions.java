@@ -1,0 +1,197 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.PagedSpool;
+import io.halcyon.sql.memory.Pages;
+import io.halcyon.sql.memory.Pages.Page;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.IntVector;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import io.halcyon.sql.window.WindowColumns;
+import io.halcyon.sql.window.WindowFunctions;
+import io.halcyon.sql.window.WindowPartition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Adds the values of window functions to rows that come in the window's order. Partitions that end
+/// within their batch are computed where they are; one that does not is collected to its end, on
+/// disk if need be, and given out a page at a time. Owned by one thread.
+final class Partitions implements BatchSource {
+  private final BatchSource input;
+  private final Layout layout;
+  private final List<Call> calls;
+  private final EvaluationContext context;
+  private final Neighbours partitions;
+  private final Neighbours peers;
+  private final PagedSpool open;
+  private final OperatorMemory memory;
+  private @Nullable List<WindowFunctions> functions;
+  private int group;
+  private boolean ended;
+  // The batch under way with its rows' groups, and where partitions begin that are yet to be seen.
+  private Batch rows = Batch.SINGLE_ROW;
+  private int[] starts = {};
+  // While the collected partition is given out: its functions, and the next row.
+  private List<WindowFunctions.Run> runs = List.of();
+  private int given;
+
+  /// @param types of the rows
+  /// @param kept how many of their columns are given out, before those of the calls
+  /// @param partition columns of the rows, as those of the order
+  record Layout(List<SqlType> types, int kept, List<SortKey> partition, List<SortKey> order) {}
+
+  /// A window function, and where its values are.
+  record Call(BoundExpression.WindowCall bound, WindowColumns columns) {}
+
+  /// @param input of {@link Batch#ROWS} at most at a time
+  /// @param calls at least one
+  Partitions(
+      BatchSource input,
+      Layout layout,
+      List<Call> calls,
+      EvaluationContext context,
+      OperatorMemory memory) {
+    this.input = input;
+    this.layout = layout;
+    this.calls = calls;
+    this.context = context;
+    this.partitions = new Neighbours(layout.partition());
+    this.peers = new Neighbours(layout.order());
+    List<SqlType> types = new ArrayList<>(layout.types());
+    types.add(Types.INT4);
+    this.open = new PagedSpool(types, memory.another());
+    this.memory = memory;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (functions == null) {
+      // Wrong offsets of frames are refused even where there are no rows.
+      functions =
+          Lists.map(
+              calls, call -> WindowFunctions.of(call.bound(), call.columns(), context, memory));
+    }
+    while (true) {
+      if (open.size() > 0 && (ended || starts.length > 0)) {
+        return nextPage();
+      }
+      if (starts.length > 0) {
+        Batch whole = wholePartitions();
+        if (whole.size() > 0) {
+          return whole;
+        }
+      } else if (ended) {
+        memory.close();
+        return null;
+      } else {
+        read();
+      }
+    }
+  }
+
+  /// Takes a batch; what continues the collected partition is added to that.
+  private void read() {
+    Batch next = input.next();
+    if (next == null) {
+      ended = true;
+      return;
+    }
+    int[] groups = new int[next.size()];
+    int[] found = new int[next.size()];
+    int count = 0;
+    for (int row = 0; row < groups.length; row++) {
+      group += peers.differs(next, row) ? 1 : 0;
+      if (partitions.differs(next, row)) {
+        found[count++] = row;
+        group = 0;
+      }
+      groups[row] = group;
+    }
+    Vector numbers = new IntVector(groups, groups.length, null);
+    rows = Batches.beside(next, new Batch(groups.length, List.of(numbers)));
+    starts = Arrays.copyOf(found, count);
+    int end = count == 0 ? rows.size() : starts[0];
+    if (end > 0) {
+      open.add(rows.between(0, end));
+    }
+  }
+
+  /// Returns the partitions that begin and end in the batch, and begins to collect its last one.
+  private Batch wholePartitions() {
+    Page page = new Page(0, rows);
+    Batch whole = rows.between(starts[0], starts[starts.length - 1]);
+    List<VectorBuilder> results = results(whole);
+    for (int i = 0; i + 1 < starts.length; i++) {
+      int size = starts[i + 1] - starts[i];
+      compute(begin(_ -> page, starts[i], size), 0, size, results);
+    }
+    open.add(rows.between(starts[starts.length - 1], rows.size()));
+    starts = new int[0];
+    return with(whole, results);
+  }
+
+  private Batch nextPage() {
+    if (given == 0) {
+      runs = begin(open, 0, open.size());
+    }
+    Page page = open.at(given);
+    List<VectorBuilder> results = results(page.rows());
+    compute(runs, given, page.end(), results);
+    given = page.end();
+    if (given == open.size()) {
+      forget();
+    }
+    return with(page.rows(), results);
+  }
+
+  private List<WindowFunctions.Run> begin(Pages pages, int start, int size) {
+    WindowPartition partition = new WindowPartition(pages, start, size, layout.types().size());
+    return Lists.map(Objects.requireNonNull(functions), function -> function.over(partition));
+  }
+
+  private static void compute(
+      List<WindowFunctions.Run> runs, int from, int to, List<VectorBuilder> results) {
+    for (int i = 0; i < runs.size(); i++) {
+      runs.get(i).compute(from, to, results.get(i));
+    }
+  }
+
+  private List<VectorBuilder> results(Batch of) {
+    context.room().evaluating(of);
+    return Lists.map(calls, call -> new VectorBuilder(call.bound().type().carrier(), of.size()));
+  }
+
+  private Batch with(Batch of, List<VectorBuilder> results) {
+    List<Vector> all = new ArrayList<>(of.columns().subList(0, layout.kept()));
+    results.forEach(result -> all.add(result.build()));
+    return new Batch(of.size(), all);
+  }
+
+  private void forget() {
+    runs = List.of();
+    given = 0;
+    open.close();
+  }
+
+  @Override
+  public void close() {
+    ended = true;
+    starts = new int[0];
+    rows = Batch.SINGLE_ROW;
+    input.close();
+    forget();
+    memory.close();
+  }
+}

@@ -1,0 +1,76 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An inner join whose left has turned out to be the smaller side: that is held in the hash table,
+/// and the right goes by. "Role reversal" in Graefe, Bunker and Cooper, "Hash Joins and Hash Teams
+/// in Microsoft SQL Server" (VLDB 1998). Owned by one thread.
+final class ReversedJoin implements BatchSource {
+  private final JoinSpec spec;
+  private final BatchSource right;
+  private final EvaluationContext context;
+  private final JoinTable table;
+  private boolean probing;
+
+  /// @param left all of its rows
+  ReversedJoin(JoinSpec spec, List<Batch> left, BatchSource right, EvaluationContext context) {
+    this.spec = spec;
+    this.right = right;
+    this.context = context;
+    JoinSpec reversed =
+        new JoinSpec(
+            JoinKind.INNER,
+            spec.rightColumns(),
+            spec.leftColumns(),
+            spec.rightKeys(),
+            spec.leftKeys(),
+            spec.keyTypes(),
+            null,
+            null);
+    this.table = new JoinTable(reversed, Batches.concat(left, spec.leftColumns()), context);
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    while (true) {
+      Batch pairs = probing ? table.pairs() : null;
+      if (pairs == null) {
+        Batch more = right.next();
+        probing = more != null;
+        if (more == null) {
+          return null;
+        }
+        table.begin(more);
+      } else if (pairs.size() > 0) {
+        Batch rows = leftFirst(pairs);
+        if (rows.size() > 0) {
+          return rows;
+        }
+      }
+    }
+  }
+
+  /// Returns those that meet the other conditions, with their columns in the join's order.
+  private Batch leftFirst(Batch pairs) {
+    List<Vector> columns = new ArrayList<>(pairs.columns());
+    Collections.rotate(columns, spec.leftColumns().size());
+    Batch rows = new Batch(pairs.size(), columns);
+    CompiledExpression residual = spec.residual();
+    return residual == null ? rows : residual.filter(rows, context);
+  }
+
+  @Override
+  public void close() {
+    right.close();
+  }
+}

@@ -1,0 +1,114 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.plan.explain.OperatorProfile;
+import io.halcyon.sql.plan.logical.PredicateSimplifier;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Opens the scan of a plan node.
+
+record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext context) {
+  /// @param groups takes the partial aggregates of shards; null if the rows are not aggregated
+  BatchSource open(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
+    RelationDescriptor table = scan.access().relation();
+    if (table.kind() == RelationDescriptor.Kind.UNPOPULATED) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "materialized view \"%s\" has not been populated".formatted(table.name()))
+          .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+    }
+    PhysicalOperator.Scan fallback = scan.fallback();
+    if (fallback != null) {
+      return adaptive(scan, fallback);
+    }
+    // The bounds may depend on a subquery, which must not run unless rows are asked for.
+    boolean waits =
+        Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
+    return widened(waits ? Sources.lazily(() -> read(scan, groups)) : read(scan, groups), scan);
+  }
+
+  private BatchSource read(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
+    Tables tables = executor.tables();
+    TableAccess access = withValues(scan.access());
+    if (groups != null) {
+      return tables.openGrouped(access, scan.path(), groups, context);
+    }
+    return scan.ranking() == null
+        ? tables.open(access, scan.path(), context)
+        : tables.openRanked(access, scan.path(), scan.ranking(), context);
+  }
+
+  private BatchSource adaptive(PhysicalOperator.Scan ordered, PhysicalOperator.Scan fallback) {
+    Ranking ranking = Objects.requireNonNull(fallback.ranking());
+    return AdaptiveTopNScan.open(
+        ranking.count(),
+        fallback.path().costInAnyOrder(),
+        goesOn ->
+            widened(
+                executor
+                    .tables()
+                    .openWhile(withValues(ordered.access()), ordered.path(), goesOn, context),
+                ordered),
+        () -> {
+          executor.report(plan, OperatorProfile::fellBack);
+          return new SortSource(
+              open(fallback, null),
+              plan.columns(),
+              ranking.keys(),
+              plan.columns().size(),
+              ranking.count(),
+              executor.memory(plan));
+        });
+  }
+
+  /// Evaluates once what planning has left open: parameters, settings and users' stable functions.
+  TableAccess withValues(TableAccess access) {
+    if (access.relation().kind().computed()) {
+      return access;
+    }
+    PredicateSimplifier simplifier =
+        new PredicateSimplifier(each ->
+            PredicateSimplifier.isRowIndependent(each)
+                ? PredicateSimplifier.evaluate(each, context)
+                : null);
+    List<BoundExpression> predicates = new ArrayList<>(access.conditions().size());
+    for (BoundExpression planned : access.conditions()) {
+      List<BoundExpression> simplified = simplifier.simplify(planned);
+      if (simplified == null) {
+        return new TableAccess(access.relation(), access.columns(), List.of(), 0, access.lock());
+      }
+      boolean comparison = Comparison.of(planned) != null;
+      for (BoundExpression each : simplified) {
+        // A bound that the plan does not know could change the order of the rows.
+        predicates.add(
+            comparison || Comparison.of(each) == null
+                ? each
+                : new BoundExpression.IsTruth(each.at(), each, true, false));
+      }
+    }
+    return new TableAccess(
+        access.relation(), access.columns(), predicates, access.rowsMax(), access.lock());
+  }
+
+  private BatchSource widened(BatchSource rows, PhysicalOperator.Scan scan) {
+    return Sources.widened(rows, scan.access().columns(), plan.columns());
+  }
+}

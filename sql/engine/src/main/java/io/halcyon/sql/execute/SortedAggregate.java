@@ -1,0 +1,153 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.aggregate.Accumulator;
+import io.halcyon.sql.aggregate.Aggregates;
+import io.halcyon.sql.aggregate.OrderedSets;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.PagedSpool;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An aggregate that is given one group after the other, with the rows in the order that it wants:
+/// equal ones follow each other if it takes distinct ones. Owned by one thread.
+final class SortedAggregate implements AutoCloseable {
+  private final BoundExpression.Aggregate aggregate;
+  private final EvaluationContext context;
+  private final int filter;
+  private final List<SortKey> arguments;
+  private final @Nullable Neighbours distinct;
+  private final boolean skipsNulls;
+  private final OperatorMemory memory;
+  // The rows of an aggregate with WITHIN GROUP, which has no state.
+  private final @Nullable PagedSpool set;
+  private @Nullable Accumulator state;
+  // The most that a state has kept.
+  private long keptBytes;
+
+  /// @param filter the column that says which rows count, or {@link Batch#NO_COLUMN}
+  /// @param rows get a column for each argument
+  SortedAggregate(
+      BoundExpression.Aggregate aggregate,
+      int filter,
+      AddedColumns rows,
+      EvaluationContext context,
+      OperatorMemory memory) {
+    this.aggregate = aggregate;
+    this.context = context;
+    this.filter = filter;
+    this.memory = memory;
+    this.arguments = Lists.map(aggregate.arguments(), each -> rows.column(each, filter));
+    this.distinct = aggregate.distinct() ? new Neighbours(arguments) : null;
+    boolean ofSet = aggregate.function().kind() != Function.Kind.AGGREGATE;
+    this.set = ofSet ? new PagedSpool(types(aggregate.arguments()), memory.another()) : null;
+    this.skipsNulls = ofSet && OrderedSets.skipsNulls(aggregate.function());
+  }
+
+  private static List<SqlType> types(List<BoundExpression> values) {
+    return Lists.map(values, BoundExpression::type);
+  }
+
+  /// Returns the order in which an aggregate wants the rows of a group; empty for that in which
+  /// they come.
+  static List<SortKey> order(BoundExpression.Aggregate aggregate) {
+    List<SortKey> order = new ArrayList<>(aggregate.order());
+    for (BoundExpression argument :
+        aggregate.distinct() ? aggregate.arguments() : List.<BoundExpression>of()) {
+      if (order.stream().noneMatch(key -> key.expression().equals(argument))) {
+        order.add(new SortKey(argument, false, false));
+      }
+    }
+    return order;
+  }
+
+  /// Takes in the next rows of the group under way.
+  void add(Batch rows, int from, int to) {
+    Vector first = skipsNulls ? rows.columns().get(RowOrder.column(arguments.getFirst())) : null;
+    int[] chosen = rows.passing(filter, from, to);
+    int count = 0;
+    for (int row : chosen) {
+      if ((first == null || !first.isNull(row))
+          && (distinct == null || distinct.differs(rows, row))) {
+        chosen[count++] = row;
+      }
+    }
+    if (count == 0) {
+      return;
+    }
+    Vector[] values = new Vector[arguments.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = rows.columns().get(RowOrder.column(arguments.get(i))).select(chosen, count);
+    }
+    if (set != null) {
+      set.add(new Batch(count, List.of(values)));
+    } else {
+      state().addAll(values, count);
+      keep(state().keptBytes());
+    }
+  }
+
+  private void keep(long bytes) {
+    long more = bytes - keptBytes;
+    if (more > 0) {
+      keptBytes = bytes;
+      if (!memory.offer(more)) {
+        memory.overdraw(more);
+      }
+    }
+  }
+
+  private Accumulator state() {
+    if (state == null) {
+      state = Aggregates.accumulator(call());
+    }
+    return state;
+  }
+
+  private Aggregates.Call call() {
+    @Nullable Object[] direct = new @Nullable Object[aggregate.direct().size()];
+    for (int i = 0; i < direct.length; i++) {
+      direct[i] = CompiledExpression.value(aggregate.direct().get(i), context);
+    }
+    return new Aggregates.Call(
+        aggregate.function(),
+        types(aggregate.arguments()),
+        types(aggregate.direct()),
+        direct,
+        set == null ? null : RowOrder.rows(aggregate.order()),
+        aggregate.type(),
+        context.session());
+  }
+
+  /// Returns the value of the group under way, and begins with the next.
+  @Nullable Object finish() {
+    Object value = set == null ? state().result() : OrderedSets.of(call(), set.rows());
+    state = null;
+    if (set != null) {
+      set.close();
+    }
+    if (distinct != null) {
+      distinct.restart();
+    }
+    return value;
+  }
+
+  @Override
+  public void close() {
+    state = null;
+    if (set != null) {
+      set.close();
+    }
+    memory.close();
+  }
+}

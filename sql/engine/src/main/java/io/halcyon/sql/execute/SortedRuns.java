@@ -1,0 +1,196 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.evaluate.RowSort;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SpillFile;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Sorts what has no room in memory: runs that have are sorted and written to disk, then merged,
+/// several at a time (Knuth, The Art of Computer Programming, volume 3, 5.4.1). Equal rows keep
+/// their order, as runs do. Owned by one thread.
+final class SortedRuns {
+  /// How many runs are merged at a time: each has a page in memory.
+  static final int FAN_IN = 32;
+
+  /// A page has a row at least: of large ones fewer are in memory, so that they take about so much.
+  private static final long PAGES_BYTES = 8 << 20;
+
+  private final List<SqlType> types;
+  private final List<SortKey> keys;
+  private final OperatorMemory memory;
+  private final Comparator<Place> order;
+  private SpillFile file;
+  private List<Run> runs = new ArrayList<>();
+  private int fanIn = FAN_IN;
+
+  /// Where a run is in the file.
+  private record Run(long from, long to) {}
+
+  /// A row of a batch.
+  private record Place(Batch rows, int row) {
+    @Nullable Object value(int column) {
+      return rows.columns().get(column).get(row);
+    }
+  }
+
+  /// The next row of a run.
+  private static final class Head {
+    final int run;
+    final BatchSource source;
+    Place place;
+
+    Head(int run, BatchSource source, Batch first) {
+      this.run = run;
+      this.source = source;
+      this.place = new Place(first, 0);
+    }
+  }
+
+  /// @param keys columns of the rows
+  SortedRuns(List<SqlType> types, List<SortKey> keys, OperatorMemory memory) {
+    this.types = types;
+    this.keys = keys;
+    this.memory = memory;
+    this.order = order();
+    this.file = memory.file(types);
+  }
+
+  private Comparator<Place> order() {
+    Comparator<Place> all = (_, _) -> 0;
+    for (SortKey key : keys) {
+      int column = RowOrder.column(key);
+      Comparator<@Nullable Object> values = RowOrder.values(key);
+      all = all.thenComparing((a, b) -> values.compare(a.value(column), b.value(column)));
+    }
+    return all;
+  }
+
+  /// Sorts rows and writes them; they come after those before them.
+  void add(List<Batch> batches) {
+    int count = Math.toIntExact(batches.stream().mapToLong(Batch::size).sum());
+    int[] batchOf = new int[count];
+    int[] firsts = new int[batches.size()];
+    for (int i = 0, at = 0; i < firsts.length; i++) {
+      Batch rows = batches.get(i);
+      fanIn = Math.clamp(PAGES_BYTES * Math.max(1, rows.size()) / Footprint.of(rows), 2, fanIn);
+      firsts[i] = at;
+      at += rows.size();
+      Arrays.fill(batchOf, firsts[i], at, i);
+    }
+    IntFunction<Place> place =
+        row -> new Place(batches.get(batchOf[row]), row - firsts[batchOf[row]]);
+    List<Vector> values = Lists.map(keys, key -> column(RowOrder.column(key), count, place));
+    int[] sorted = RowSort.of(values, keys, count);
+    long from = file.position();
+    for (int begin = 0; begin < count; begin += Batch.ROWS) {
+      int end = Math.min(count, begin + Batch.ROWS);
+      file.write(rows(Arrays.stream(sorted, begin, end).mapToObj(place).toList()));
+    }
+    if (count > 0) {
+      runs.add(new Run(from, file.position()));
+    }
+  }
+
+  /// Makes a batch of rows of several.
+  private Batch rows(List<Place> places) {
+    List<Vector> columns = new ArrayList<>(types.size());
+    for (int column = 0; column < types.size(); column++) {
+      columns.add(column(column, places.size(), places::get));
+    }
+    return new Batch(places.size(), columns);
+  }
+
+  private Vector column(int column, int count, IntFunction<Place> places) {
+    VectorBuilder values = new VectorBuilder(types.get(column).carrier(), count);
+    for (int i = 0; i < count; i++) {
+      Place place = places.apply(i);
+      values.copy(i, place.rows().columns().get(column), place.row());
+    }
+    return values.build(count);
+  }
+
+  /// Returns all rows in their order.
+  BatchSource merged() {
+    while (runs.size() > fanIn) {
+      SpillFile next = memory.file(types);
+      List<Run> longer = new ArrayList<>();
+      for (int first = 0; first < runs.size(); first += fanIn) {
+        long from = next.position();
+        BatchSource some = new Merge(runs.subList(first, Math.min(runs.size(), first + fanIn)));
+        for (Batch rows = some.next(); rows != null; rows = some.next()) {
+          next.write(rows);
+        }
+        longer.add(new Run(from, next.position()));
+      }
+      file.close();
+      file = next;
+      runs = longer;
+    }
+    return new Merge(runs);
+  }
+
+  /// Merges runs.
+  private final class Merge implements BatchSource {
+    private final PriorityQueue<Head> heads =
+        new PriorityQueue<>(
+            Comparator.comparing((Head head) -> head.place, order)
+                .thenComparingInt(head -> head.run));
+
+    Merge(List<Run> some) {
+      for (int i = 0; i < some.size(); i++) {
+        BatchSource rows = file.read(some.get(i).from(), some.get(i).to());
+        Batch first = rows.next();
+        if (first != null) {
+          heads.add(new Head(i, rows, first));
+        }
+      }
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      List<Place> places = new ArrayList<>();
+      // Rows hold the batch that they are in: not too many of these, where rows are large.
+      int finished = 0;
+      while (places.size() < Batch.ROWS && finished < fanIn) {
+        Head head = heads.poll();
+        if (head == null) {
+          break;
+        }
+        Place place = head.place;
+        places.add(place);
+        if (place.row() + 1 < place.rows().size()) {
+          head.place = new Place(place.rows(), place.row() + 1);
+          heads.add(head);
+        } else {
+          finished++;
+          Batch more = head.source.next();
+          if (more != null) {
+            head.place = new Place(more, 0);
+            heads.add(head);
+          }
+        }
+      }
+      return places.isEmpty() ? null : rows(places);
+    }
+
+    @Override
+    public void close() {
+      heads.clear();
+    }
+  }
+}

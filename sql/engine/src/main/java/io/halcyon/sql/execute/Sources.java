@@ -1,0 +1,285 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Sources that need no more than a function. Stateless.
+public final class Sources {
+  /// Of rows that are held for a moment, and expected to be few.
+  private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
+
+  private static final long GATHERED_BYTES_MAX = 4 << 20;
+
+  private Sources() {}
+
+  /// Returns the source of several batches, none of them empty.
+  static BatchSource of(List<Batch> batches) {
+    return new BatchSource() {
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        return at < batches.size() ? batches.get(at++) : null;
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /// Returns what a source gives, each batch changed; those that become empty are left out.
+  static BatchSource mapped(BatchSource input, UnaryOperator<Batch> change) {
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        for (Batch rows = input.next(); rows != null; rows = input.next()) {
+          Batch changed = change.apply(rows);
+          if (changed.size() > 0) {
+            return changed;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public void close() {
+        input.close();
+      }
+    };
+  }
+
+  /// Returns batches, none of them empty, and then what a source gives.
+  static BatchSource concat(List<Batch> first, BatchSource rest) {
+    return new BatchSource() {
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        return at < first.size() ? first.get(at++) : rest.next();
+      }
+
+      @Override
+      public void close() {
+        rest.close();
+      }
+    };
+  }
+
+  /// Returns a source that fails once its statement is to end.
+  static BatchSource cancellable(BatchSource input, MemoryBudget statement) {
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        statement.requireGoing();
+        return input.next();
+      }
+
+      @Override
+      public void close() {
+        input.close();
+      }
+    };
+  }
+
+  /// Returns a source that is made when it is asked for.
+  static BatchSource lazily(Supplier<BatchSource> source) {
+    return new BatchSource() {
+      private @Nullable BatchSource made;
+      private boolean closed;
+
+      @Override
+      public @Nullable Batch next() {
+        if (closed) {
+          return null;
+        }
+        BatchSource rows = made;
+        if (rows == null) {
+          rows = source.get();
+          made = rows;
+        }
+        return rows.next();
+      }
+
+      @Override
+      public void close() {
+        closed = true;
+        if (made != null) {
+          made.close();
+        }
+      }
+    };
+  }
+
+  /// Takes all that a source gives, and closes it.
+  static List<Batch> all(BatchSource input, MemoryBudget budget) {
+    try (input) {
+      List<Batch> all = new ArrayList<>();
+      for (Batch rows = input.next(); rows != null; rows = input.next()) {
+        budget.reserve(rows);
+        all.add(rows);
+      }
+      return all;
+    }
+  }
+
+  /// Takes all that a source gives as one batch that is not kept for long, and closes it.
+  static Batch whole(BatchSource input, List<OutputColumn> columns) {
+    try (input) {
+      List<Batch> all = new ArrayList<>();
+      long bytes = 0;
+      for (Batch rows = input.next(); rows != null; rows = input.next()) {
+        bytes += Footprint.of(rows);
+        if (bytes > UNRESERVED_BYTES_MAX) {
+          throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
+              .withDetail(
+                  "One operator would hold more than %d bytes.".formatted(UNRESERVED_BYTES_MAX))
+              .withHint("Read fewer rows or columns; ANALYZE may lead to another plan.");
+        }
+        all.add(rows);
+      }
+      return all.isEmpty() ? Batches.nulls(columns, 0) : Batches.concat(all, columns);
+    }
+  }
+
+  /// Takes all that a source gives as one batch, and closes it.
+  static Batch whole(BatchSource input, List<OutputColumn> columns, MemoryBudget budget) {
+    List<Batch> all = all(input, budget);
+    return all.isEmpty() ? Batches.nulls(columns, 0) : Batches.concat(all, columns);
+  }
+
+  /// Returns the same rows in batches of the usual size at most: a sort's or a window's are all in
+  /// one, and what is computed of them would be, too.
+  static BatchSource sliced(BatchSource input) {
+    return sliced(input, () -> Batch.ROWS);
+  }
+
+  /// Returns the same rows in batches that are no larger than what is said before each, from 1 on.
+  static BatchSource sliced(BatchSource input, IntSupplier rowsMax) {
+    return new BatchSource() {
+      private @Nullable Batch large;
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        Batch rows = large == null ? input.next() : large;
+        int most = rowsMax.getAsInt();
+        if (rows == null || (at == 0 && rows.size() <= most)) {
+          return rows;
+        }
+        Batch slice = rows.between(at, Math.min(rows.size(), at + most));
+        at = (at + slice.size()) % rows.size();
+        large = at == 0 ? null : rows;
+        return slice;
+      }
+
+      @Override
+      public void close() {
+        large = null;
+        input.close();
+      }
+    };
+  }
+
+  /// Returns the same rows with small batches put together, up to the usual size.
+  static BatchSource gathered(BatchSource input, List<OutputColumn> columns) {
+    return new BatchSource() {
+      private boolean ended;
+
+      @Override
+      public @Nullable Batch next() {
+        List<Batch> some = new ArrayList<>();
+        int count = 0;
+        long bytes = 0;
+        while (!ended && count < Batch.ROWS && bytes < GATHERED_BYTES_MAX) {
+          Batch rows = input.next();
+          ended = rows == null;
+          if (rows != null) {
+            some.add(rows);
+            count += rows.size();
+            bytes += Footprint.of(rows);
+          }
+        }
+        return some.isEmpty() ? null : Batches.concat(some, columns);
+      }
+
+      @Override
+      public void close() {
+        input.close();
+      }
+    };
+  }
+
+  /// Returns the rows of several sources, one after the other.
+  static BatchSource chain(List<BatchSource> sources) {
+    Deque<BatchSource> left = new ArrayDeque<>(sources);
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        for (; !left.isEmpty(); left.remove().close()) {
+          Batch rows = left.element().next();
+          if (rows != null) {
+            return rows;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public void close() {
+        left.forEach(BatchSource::close);
+      }
+    };
+  }
+
+  /// Puts columns back into the order in which a query has them.
+  ///
+  /// @param places where each of them is
+  static BatchSource rearranged(BatchSource rows, int[] places) {
+    return IntStream.range(0, places.length).allMatch(i -> places[i] == i)
+        ? rows
+        : mapped(
+            rows,
+            batch ->
+                new Batch(
+                    batch.size(), Arrays.stream(places).mapToObj(batch.columns()::get).toList()));
+  }
+
+  /// Puts columns into their places among others, which are NULL.
+  ///
+  /// @param places ascending
+  public static BatchSource widened(
+      BatchSource rows, List<Integer> places, List<OutputColumn> columns) {
+    return mapped(
+        rows,
+        batch -> {
+          List<Vector> wide = new ArrayList<>(columns.size());
+          int at = 0;
+          for (int i = 0; i < columns.size(); i++) {
+            boolean present = at < places.size() && places.get(at) == i;
+            wide.add(
+                present
+                    ? batch.columns().get(at++)
+                    : Vector.repeat(columns.get(i).type().carrier(), null, batch.size()));
+          }
+          return new Batch(batch.size(), wide);
+        });
+  }
+}

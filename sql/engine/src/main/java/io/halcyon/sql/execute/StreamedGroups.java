@@ -1,0 +1,188 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.ObjectVector;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Groups rows of which only the states of the aggregates are kept. When there is no room for more
+/// groups, those that there are go on, and the rows of all others go to disk, parted by their keys,
+/// to be grouped after them. So do groups that the table's layer has made at shards. Owned by one
+/// thread.
+final class StreamedGroups implements BatchSource, GroupStates.Room {
+  /// What a group takes besides its keys, and each of its states.
+  private static final int GROUP_BYTES = 200;
+
+  private static final int STATE_BYTES = 64;
+
+  private final List<OutputColumn> columns;
+  private final List<SqlType> types;
+  private final BatchSource input;
+  private final OperatorMemory memory;
+  private final boolean canSpill;
+  private final Parts rows;
+  private final Parts partials;
+  private final ByteSink bytes = new ByteSink();
+  private final GroupStates states;
+  private BatchSource made = BatchSource.ofAll(List::of);
+  private boolean begun;
+  private boolean full;
+  private @Nullable BatchSource parted;
+  // Where rows of the batch under way go that have no room; null if all have.
+  private int @Nullable [] refused;
+  private int size;
+
+  /// @param columns of the groups: keys, then aggregates
+  /// @param types of the rows
+  /// @param states where the source may put groups of its own
+  StreamedGroups(
+      List<OutputColumn> columns,
+      List<SqlType> types,
+      GroupStates states,
+      BatchSource input,
+      OperatorMemory memory) {
+    this.columns = columns;
+    this.types = types;
+    this.states = states;
+    this.input = input;
+    this.memory = memory;
+    this.canSpill = memory.canSpill(types);
+    this.rows = new Parts(memory, types);
+    this.partials = new Parts(memory, List.of(Types.BYTEA));
+    states.within(this);
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (!begun) {
+      begun = true;
+      Batch groups = begin();
+      if (groups.size() > 0) {
+        return groups;
+      }
+    }
+    BatchSource rest = parted;
+    Batch groups = rest == null ? null : rest.next();
+    if (groups == null) {
+      memory.close();
+    }
+    return groups;
+  }
+
+  private Batch begin() {
+    for (Batch some = made.next(); some != null; some = made.next()) {
+      for (int row = 0; row < some.size(); row++) {
+        if (some.columns().getFirst().get(row) instanceof Bytes(byte[] group)) {
+          StateCodec.readGroup(new ByteSource(group), states);
+        }
+      }
+    }
+    made.close();
+    try (input) {
+      for (Batch some = input.next(); some != null; some = input.next()) {
+        size = some.size();
+        states.take(some);
+        int[] parts = refused;
+        if (parts != null) {
+          rows.add(some, parts);
+          refused = null;
+        }
+      }
+    }
+    Batch groups = Batches.of(states.results(), columns);
+    states.clear();
+    memory.release();
+    if (full) {
+      parted = new PartByPart(this::ofPart, rows, partials);
+    }
+    return groups;
+  }
+
+  private BatchSource ofPart(int part) {
+    StreamedGroups groups =
+        new StreamedGroups(
+            columns, types, states.anew(), rows.read(part), memory.ofPart(memory.level() + 1));
+    groups.made = partials.read(part);
+    return groups;
+  }
+
+  @Override
+  public boolean admits(@Nullable Object[] keys, int aggregates) {
+    if (full) {
+      return false;
+    }
+    int more = GROUP_BYTES + STATE_BYTES * aggregates;
+    if (!memory.offer(keys, more)) {
+      if (canSpill) {
+        full = true;
+        return false;
+      }
+      memory.keep(keys, more);
+    }
+    return true;
+  }
+
+  @Override
+  public void grown(long bytes) {
+    if (memory.offer(bytes)) {
+      return;
+    }
+    // No more groups, then. Those that there are cannot go to disk, and mostly do not grow for
+    // long.
+    full |= canSpill && !states.keys().isEmpty();
+    if (full) {
+      memory.overdraw(bytes);
+    } else {
+      memory.keep(bytes);
+    }
+  }
+
+  @Override
+  public void take(int row, GroupKey group) {
+    int[] parts = refused;
+    if (parts == null) {
+      parts = new int[size];
+      Arrays.fill(parts, Parts.NONE);
+      refused = parts;
+    }
+    parts[row] = rows.of(group.hashCode());
+  }
+
+  @Override
+  public void take(GroupKey group, @Nullable Object[] keys, List<@Nullable Object[]> given) {
+    bytes.reset();
+    StateCodec.writeGroup(keys, given, bytes);
+    Batch one =
+        new Batch(
+            1,
+            List.of(
+                new ObjectVector(new @Nullable Object[] {new Bytes(bytes.toBytes())}, 1, null)));
+    partials.add(one, new int[] {partials.of(group.hashCode())});
+  }
+
+  @Override
+  public void close() {
+    begun = true;
+    input.close();
+    made.close();
+    BatchSource rest = parted;
+    if (rest != null) {
+      rest.close();
+    }
+    memory.close();
+  }
+}

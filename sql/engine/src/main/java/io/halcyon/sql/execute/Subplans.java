@@ -1,0 +1,147 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.core.runtime.Maps;
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.physical.BatchedSubquery;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the queries within expressions as seldom as may be: those that do not look at the rows
+/// around them once, others for many of these at a time where they can be. Serves one statement, on
+/// its thread.
+final class Subplans {
+  private static final int ROW_BYTES = 40;
+
+  /// Is around a subquery that looks at no row around it.
+  private static final @Nullable Object[] NO_ROW = {};
+
+  private final Executor executor;
+  private final Predicate<BoundQuery> recurring;
+  private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
+      Maps.fewByIdentity();
+
+  private final IdentityHashMap<BoundQuery, BatchedAnswers> batched = Maps.fewByIdentity();
+
+  private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = Maps.fewByIdentity();
+
+  /// All rows of a query.
+  ///
+  /// @param bytes reserved for them
+  record Answer(List<@Nullable Object[]> rows, long bytes, MemoryBudget budget) {
+    /// Gives the room back, and returns the rows for somebody who needs them but for a moment.
+    List<@Nullable Object[]> released() {
+      budget.release(bytes);
+      return rows;
+    }
+  }
+
+  /// @param recurring whether a query's rows change from round to round of a recursion
+  Subplans(Executor executor, Predicate<BoundQuery> recurring) {
+    this.executor = executor;
+    this.recurring = recurring;
+  }
+
+  /// Returns what gives all rows of a subquery for the rows of a batch, by their numbers.
+  IntFunction<List<@Nullable Object[]>> rows(
+      Subquery subquery, Batch around, EvaluationContext context) {
+    BoundQuery query = subquery.query();
+    if (!OuterReferences.in(query)) {
+      return _ -> once(subquery, context.within(NO_ROW));
+    }
+    IntFunction<List<@Nullable Object[]>> rows = together(query, exists(subquery), around, context);
+    return rows != null ? rows : rowByRow(subquery, around, context);
+  }
+
+  /// Returns whether what is opened in a context may be opened again for another row around it.
+  @SuppressWarnings("ReferenceEquality") // a real row may have no columns, too
+  static boolean isForEachRow(EvaluationContext context) {
+    return !context.outerRows().isEmpty() && context.outerRows().getFirst() != NO_ROW;
+  }
+
+  /// Returns whether a subquery has been run, once for all rows.
+  boolean hasAnswered(Subquery subquery) {
+    return answers.containsKey(subquery.query());
+  }
+
+  /// Returns what opens a query for the rows of a batch, by their numbers.
+  IntFunction<BatchSource> lateral(BoundQuery query, Batch around, EvaluationContext context) {
+    IntFunction<List<@Nullable Object[]>> rows = together(query, false, around, context);
+    return rows == null
+        ? row ->
+            executor.open(
+                executor.optimizer().subquery(query, false, context),
+                context.within(around.row(row)))
+        : row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
+  }
+
+  /// Runs a query for all rows of a batch at once; returns null if that cannot be done.
+  private @Nullable IntFunction<List<@Nullable Object[]>> together(
+      BoundQuery query, boolean exists, Batch around, EvaluationContext context) {
+    BatchedSubquery plan = executor.optimizer().batched(query, exists, context);
+    return plan == null
+        ? null
+        : batched
+            .computeIfAbsent(query, _ -> new BatchedAnswers(executor, plan))
+            .rows(around, context);
+  }
+
+  private static boolean exists(Subquery subquery) {
+    return subquery.kind() == SubqueryKind.EXISTS;
+  }
+
+  private IntFunction<List<@Nullable Object[]>> rowByRow(
+      Subquery subquery, Batch around, EvaluationContext context) {
+    RememberedAnswers known = remembered.computeIfAbsent(subquery.query(), RememberedAnswers::new);
+    return number -> {
+      @Nullable Object[] row = around.row(number);
+      return known.rows(row, context, () -> run(subquery, context.within(row)));
+    };
+  }
+
+  private List<@Nullable Object[]> once(Subquery subquery, EvaluationContext context) {
+    List<@Nullable Object[]> known = answers.get(subquery.query());
+    if (known != null) {
+      return known;
+    }
+    Answer answer = run(subquery, context);
+    if (recurring.test(subquery.query())) {
+      return answer.released();
+    }
+    answers.put(subquery.query(), answer.rows());
+    return answer.rows();
+  }
+
+  private Answer run(Subquery subquery, EvaluationContext context) {
+    boolean exists = exists(subquery);
+    PhysicalPlan plan = executor.optimizer().subquery(subquery.query(), exists, context);
+    MemoryBudget budget = executor.budget();
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    long bytes = 0;
+    try (BatchSource source = executor.open(plan, context)) {
+      Batch batch = source.next();
+      while (batch != null) {
+        // Each row becomes an array of objects.
+        bytes += budget.reserve(Footprint.of(batch) + (long) ROW_BYTES * batch.size());
+        for (int row = 0; row < batch.size(); row++) {
+          rows.add(batch.row(row));
+        }
+        batch = exists ? null : source.next();
+      }
+    }
+    return new Answer(rows, bytes, budget);
+  }
+}

@@ -1,0 +1,143 @@
+package io.halcyon.sql.notify;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// How notifications are stored: those of one transaction as one row, or several if they are many,
+/// that the transaction itself writes. The timestamp of its commit is their place in the order.
+///
+/// Keys: `table 1 | index 11 | 0 (4) | transaction (8) | part (4)`. The first column decides the
+/// shard, so all are on one: that gives them one order without waiting for other shards, and it is
+/// not the catalog's shard, but by chance.
+///
+/// Values: `format 1 (1)`, then for each notification `process id (4) | channel | payload`, each of
+/// these behind its length as a varint. In other databases than the first they begin with `format 2
+/// (1) | database (4)`. Stateless.
+public final class NotificationStore {
+  private static final int OF_FIRST = 1;
+  private static final int OF_OTHER = 2;
+
+  /// A row that has so many bytes takes no more.
+  private static final int ROW_BYTES = 128 * 1024;
+
+  /// Rows are read right after they were written. Later they are for whoever looks for what has
+  /// gone wrong; a router that was cut off reads versions that are gone, too, as feeds do.
+  private static final Duration LIFE = Duration.ofMinutes(2);
+
+  private NotificationStore() {}
+
+  /// Writes the notifications of a transaction that is about to commit; a row without any if there
+  /// are none.
+  ///
+  /// A transaction commits at the least timestamp that is right for what it has read and written,
+  /// which may lie before commits that others have seen. So somebody else reads the key first: the
+  /// write must be above that, and with it the commit is above all that was acknowledged by now.
+  static void write(
+      Storage storage,
+      StorageTransaction transaction,
+      int database,
+      Collection<Notification> notifications) {
+    long id = Randomness.identity();
+    var _ = readAt(storage, key(id, 0));
+    int part = 0;
+    ByteSink row = new ByteSink();
+    begin(row, database);
+    for (Notification notification : notifications) {
+      if (row.length() > ROW_BYTES) {
+        transaction.putFor(key(id, part++), row.toBytes(), LIFE);
+        row.reset();
+        begin(row, database);
+      }
+      row.fixed32(notification.processId());
+      text(notification.channel(), row);
+      text(notification.payload(), row);
+    }
+    transaction.putFor(key(id, part), row.toBytes(), LIFE);
+  }
+
+  private static void begin(ByteSink row, int database) {
+    if (database == DatabaseDescriptor.FIRST_ID) {
+      row.octet(OF_FIRST);
+    } else {
+      row.octet(OF_OTHER);
+      row.fixed32(database);
+    }
+  }
+
+  private static void text(String text, ByteSink row) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    row.unsigned(bytes.length);
+    row.bytes(bytes);
+  }
+
+  /// Reads a row. One that a later release has written in another format is empty.
+  public static List<Notification> read(byte[] value) {
+    ByteSource row = new ByteSource(value);
+    List<Notification> notifications = new ArrayList<>();
+    int format = row.remaining() == 0 ? 0 : row.octet();
+    if (format != OF_FIRST && format != OF_OTHER) {
+      return notifications;
+    }
+    int database = format == OF_FIRST ? DatabaseDescriptor.FIRST_ID : row.fixed32();
+    while (row.remaining() > 0) {
+      int processId = row.fixed32();
+      String channel = text(row);
+      notifications.add(new Notification(database, processId, channel, text(row)));
+    }
+    return notifications;
+  }
+
+  private static String text(ByteSource row) {
+    return row.slice((int) row.unsigned()).utf8();
+  }
+
+  /// Returns what the stored keys of all rows begin with.
+  public static byte[] prefix() {
+    return columns().toBytes();
+  }
+
+  /// Returns a stored key that is on the shard of all rows, and is none of them.
+  public static byte[] place() {
+    return key(0, -1);
+  }
+
+  /// Returns a timestamp above which all rows will be whose transactions have not begun to commit.
+  /// Blocks.
+  ///
+  /// @throws io.halcyon.core.failure.HalcyonException if the shard does not answer
+  public static long now(Storage storage) {
+    return readAt(storage, place());
+  }
+
+  private static long readAt(Storage storage, byte[] key) {
+    return storage.look(transaction -> {
+      var _ = transaction.getValidated(key);
+      return transaction.readTimestamp();
+    });
+  }
+
+  private static KeyEncoder columns() {
+    return CatalogIndex.NOTIFICATIONS.key().appendInt4(0, KeyOrder.ASC_NULLS_LAST);
+  }
+
+  private static byte[] key(long transaction, int part) {
+    int first = prefix().length - new KeyEncoder().tablePrefix(0, 0).length();
+    return columns()
+        .appendInt8(transaction, KeyOrder.ASC_NULLS_LAST)
+        .appendInt4(part, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, first)
+        .toBytes();
+  }
+}

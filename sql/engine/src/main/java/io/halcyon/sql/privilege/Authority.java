@@ -1,0 +1,308 @@
+package io.halcyon.sql.privilege;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What a session's user may do, by one version of the catalog. Immutable.
+public final class Authority {
+  private final CatalogSnapshot catalog;
+  private final @Nullable RoleDescriptor role;
+  private final boolean everything;
+  private final List<RoleDescriptor> rights;
+
+  private Authority(CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean everything) {
+    this.catalog = catalog;
+    this.role = role;
+    this.everything = everything;
+    this.rights = everything ? List.of() : closure(catalog, role, true);
+  }
+
+  /// Returns the authority of a session. Where nobody was asked who he is, a name that is no role's
+  /// may do everything, as all could before there were roles.
+  ///
+  /// @throws SqlError if it has set a role that it may not have
+  public static Authority of(CatalogSnapshot catalog, SessionContext session) {
+    Acting.Reason reason = Acting.of(session).reason();
+    if (reason == Acting.Reason.ROLE) {
+      SetRole.require(catalog, session, session.user());
+    }
+    return of(
+        catalog,
+        session.user(),
+        reason != Acting.Reason.LOGIN || session.services().authenticated());
+  }
+
+  public static Authority of(CatalogSnapshot catalog, String user, boolean authenticated) {
+    RoleDescriptor role = catalog.role(user);
+    boolean trusted = role == null && !authenticated;
+    return new Authority(catalog, role, trusted || (role != null && role.is(Attribute.SUPERUSER)));
+  }
+
+  /// Returns the authority of a role by name; of everybody if there is none.
+  public static Authority of(CatalogSnapshot catalog, String name) {
+    return of(catalog, name, true);
+  }
+
+  /// Returns the authority of an object's owner. What nobody owns is the first role's.
+  public static Authority ofOwner(CatalogSnapshot catalog, int object) {
+    RoleDescriptor owner = catalog.owner(object);
+    boolean first = owner.id() == RoleDescriptor.FIRST.id();
+    return new Authority(catalog, owner, first || owner.is(Attribute.SUPERUSER));
+  }
+
+  /// Returns a role, all that it is a member of, and everybody.
+  ///
+  /// @param inherited whether only those whose rights it has without `SET ROLE`
+  private static List<RoleDescriptor> closure(
+      CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean inherited) {
+    List<RoleDescriptor> found = new ArrayList<>();
+    Deque<RoleDescriptor> next = new ArrayDeque<>();
+    next.add(catalog.everybody());
+    if (role != null) {
+      next.add(role);
+    }
+    while (!next.isEmpty()) {
+      RoleDescriptor each = next.remove();
+      if (!Lists.any(found, known -> known.id() == each.id())) {
+        found.add(each);
+        if (inherited && each.is(Attribute.NO_INHERIT)) {
+          continue;
+        }
+        for (int group : each.memberOf()) {
+          if (catalog.find(group) instanceof RoleDescriptor other) {
+            next.add(other);
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  public boolean isSuperuser() {
+    return everything;
+  }
+
+  /// Returns whether the user is a superuser, or can act as one by `SET ROLE`.
+  public boolean mayBeSuperuser() {
+    return everything
+        || Lists.any(closure(catalog, role, false), each -> each.is(Attribute.SUPERUSER));
+  }
+
+  /// Returns that of another role.
+  public Authority of(RoleDescriptor other) {
+    return of(catalog, other.name());
+  }
+
+  /// Returns the user's role; null if it has none.
+  public @Nullable RoleDescriptor role() {
+    return role;
+  }
+
+  /// Returns whether the user is, or has the rights of, a role.
+  public boolean includes(RoleDescriptor other) {
+    return everything || rights.stream().anyMatch(each -> each.id() == other.id());
+  }
+
+  /// Returns whether the user may act as a role.
+  public boolean isMemberOf(RoleDescriptor other) {
+    return everything || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());
+  }
+
+  /// Returns whether a table has no rows for the user but those that its policies allow.
+  public boolean isUnderPoliciesOf(TableDescriptor table) {
+    return table.security().enabled()
+        && !everything
+        && !(role != null && role.is(Attribute.BYPASS_ROW_SECURITY))
+        && (table.security().forced() || !owns(table.id()));
+  }
+
+  /// Returns false if a session would rather fail than have policies keep rows from it.
+  public static boolean wantsPolicies(SessionContext session) {
+    return !"off".equals(session.services().setting("row_security"));
+  }
+
+  /// Returns whether a policy is for the user.
+  public boolean isAmong(List<Integer> roles) {
+    return Lists.any(rights, each -> roles.contains(each.id()));
+  }
+
+  public boolean mayMakeRoles() {
+    return everything || (role != null && role.is(Attribute.CREATE_ROLE));
+  }
+
+  public boolean mayMakeDatabases() {
+    return everything || (role != null && role.is(Attribute.CREATE_DATABASE));
+  }
+
+  /// Returns what the user may do with keys of the key-value interface.
+  public KeyRights keys() {
+    return everything ? KeyRights.ALL : KeyRights.of(rights);
+  }
+
+  public boolean owns(int object) {
+    return everything
+        || SchemaDescriptor.isTemporary(catalog.find(object))
+        || rights.stream().anyMatch(each -> each.owns().contains(object));
+  }
+
+  public boolean may(Privilege privilege, int object) {
+    return everything
+        || SchemaDescriptor.isTemporary(catalog.find(object))
+        || Lists.any(rights, each -> each.has(privilege, object))
+        || (catalog.find(object) instanceof DatabaseDescriptor database
+            && database.ofEverybody().contains(privilege))
+        || (privilege == Privilege.EXECUTE
+            && catalog.find(object) instanceof FunctionDescriptor function
+            && !function.restricted());
+  }
+
+  /// @throws SqlError 42501 if the user may not
+  public void require(Privilege privilege, int object) {
+    if (!may(privilege, object)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + described(object));
+    }
+  }
+
+  /// @param column its `attnum`
+  public boolean mayOnColumn(Privilege privilege, int relation, int column) {
+    return may(privilege, relation) || hasEntry(relation, each -> each.covers(privilege, column));
+  }
+
+  public boolean mayOnAnyColumn(Privilege privilege, int relation) {
+    return may(privilege, relation) || hasEntry(relation, each -> each.privilege() == privilege);
+  }
+
+  /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE
+  /// whole} object.
+  public boolean mayGrant(Privilege privilege, int object, int column) {
+    return owns(object)
+        || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
+  }
+
+  private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
+    return Lists.any(rights, each -> Lists.any(each.entriesOn(object), wanted));
+  }
+
+  /// Returns whether the user has column privileges on a relation without `SELECT` on all of it.
+  public boolean hasHiddenColumns() {
+    return Lists.any(
+        rights,
+        each ->
+            Lists.any(
+                each.entries().keySet(),
+                object ->
+                    hasEntry(object, entry -> entry.column() != AclEntry.WHOLE)
+                        && !may(Privilege.SELECT, object)));
+  }
+
+  /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
+  /// of its roles that has the most of the grant options.
+  public int grantor(Set<Privilege> privileges, int object, int column) {
+    if (owns(object)) {
+      return catalog.owner(object).id();
+    }
+    int best = Objects.requireNonNullElse(role, catalog.everybody()).id();
+    for (RoleDescriptor each : rights) {
+      if (options(each.id(), privileges, object, column).size()
+          > options(best, privileges, object, column).size()) {
+        best = each.id();
+      }
+    }
+    return best;
+  }
+
+  /// Returns those of some privileges that the user may grant as one of its roles.
+  public List<Privilege> options(int grantor, Set<Privilege> privileges, int object, int column) {
+    Set<AclEntry> held =
+        catalog.find(grantor) instanceof RoleDescriptor found ? found.entriesOn(object) : Set.of();
+    return Lists.filter(
+        privileges,
+        privilege ->
+            owns(object)
+                || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
+  }
+
+  /// Requires a privilege on some columns, by `attnum`; if none is given, on any.
+  ///
+  /// @throws SqlError 42501 if the user lacks it
+  public void requireColumns(Privilege privilege, int relation, Collection<Integer> columns) {
+    if (!mayOnAnyColumn(privilege, relation)
+        || Lists.any(columns, column -> !mayOnColumn(privilege, relation, column))) {
+      require(privilege, relation);
+    }
+  }
+
+  /// Like {@link #requireColumns}, with the schema that the relation is in.
+  public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
+    if (catalog.find(relation) instanceof Relation found) {
+      require(Privilege.USAGE, found.schema());
+    }
+    requireColumns(privilege, relation, columns);
+  }
+
+  /// Like {@link #require}, with the schema that a relation is in.
+  public void requireOn(Privilege privilege, int relation) {
+    if (catalog.find(relation) instanceof Relation found) {
+      require(Privilege.USAGE, found.schema());
+    }
+    require(privilege, relation);
+  }
+
+  /// @throws SqlError 42501 if the user does not own an object
+  public void requireOwner(int object) {
+    if (!owns(object)) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + described(object));
+    }
+  }
+
+  public String described(int object) {
+    Descriptor found = catalog.find(object);
+    return switch (found) {
+      case null -> "an object that is gone";
+      case Relation relation -> relation.described();
+      case DatabaseDescriptor database -> "database " + database.name();
+      case SchemaDescriptor schema -> "schema " + schema.name();
+      case OwnType type -> "type " + type.name();
+      case CollationDescriptor collation -> "collation " + collation.name();
+      case FunctionDescriptor function -> function.kind() + " " + function.name();
+      case RoleDescriptor other -> "role " + other.name();
+    };
+  }
+
+  /// Returns a session's search path without the schemas that its user may not look into.
+  public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
+    Authority user = of(catalog, session.user(), session.services().authenticated());
+    return Lists.filter(
+        session.searchPath(),
+        name -> {
+          SchemaDescriptor schema = catalog.schema(name);
+          return schema == null || user.may(Privilege.USAGE, schema.id());
+        });
+  }
+}

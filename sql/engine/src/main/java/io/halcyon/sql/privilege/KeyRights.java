@@ -1,0 +1,122 @@
+package io.halcyon.sql.privilege;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.scalar.BytesText;
+import io.halcyon.sql.value.Bytes;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// Which keys of the key-value interface somebody may use. Immutable.
+public final class KeyRights {
+  /// Keys may be long; a shorter prefix allows the same, and more.
+  private static final int TOLD_BYTES_MAX = 64;
+
+  /// Of those who may do everything.
+  static final KeyRights ALL = of(List.of(RoleDescriptor.KEY_VALUE));
+
+  // For each right ranges of stored keys, start to end, that neither overlap nor touch.
+  private final Map<KeyRight, NavigableMap<byte[], byte[]>> ranges = new EnumMap<>(KeyRight.class);
+  private final boolean all;
+
+  private KeyRights(List<RoleDescriptor> roles) {
+    for (KeyRight right : KeyRight.values()) {
+      ranges.put(right, ranges(roles, right));
+    }
+    byte[] everything = {StoredKey.KV};
+    this.all =
+        Arrays.stream(KeyRight.values())
+            .allMatch(right -> allow(KeyUse.ofPrefix(right, everything)));
+  }
+
+  /// Returns the rights that roles have together.
+  static KeyRights of(List<RoleDescriptor> roles) {
+    return new KeyRights(roles);
+  }
+
+  private static NavigableMap<byte[], byte[]> ranges(List<RoleDescriptor> roles, KeyRight right) {
+    NavigableMap<byte[], byte[]> granted = new TreeMap<>(Arrays::compareUnsigned);
+    for (RoleDescriptor role : roles) {
+      role.keys()
+          .forEach((prefix, rights) -> {
+            if (rights.contains(right)) {
+              KeyUse keys = KeyUse.ofPrefix(right, StoredKey.kv(HexFormat.of().parseHex(prefix)));
+              granted.put(keys.start(), keys.end());
+            }
+          });
+    }
+    NavigableMap<byte[], byte[]> merged = new TreeMap<>(Arrays::compareUnsigned);
+    granted.forEach((start, end) -> {
+      Map.Entry<byte[], byte[]> last = merged.lastEntry();
+      if (last == null || Arrays.compareUnsigned(start, last.getValue()) > 0) {
+        merged.put(start, end);
+      } else if (Arrays.compareUnsigned(end, last.getValue()) > 0) {
+        merged.put(last.getKey(), end);
+      }
+    });
+    return merged;
+  }
+
+  /// Returns whether all may be done with all keys.
+  public boolean areAll() {
+    return all;
+  }
+
+  /// Returns whether nothing may be done with any key.
+  public boolean areNone() {
+    return ranges.values().stream().allMatch(Map::isEmpty);
+  }
+
+  public boolean allow(KeyUse use) {
+    var range = Objects.requireNonNull(ranges.get(use.right())).floorEntry(use.start());
+    return range != null && Arrays.compareUnsigned(use.end(), range.getValue()) <= 0;
+  }
+
+  /// @throws SqlError 42501 if a use is not allowed
+  public void require(KeyUse use) {
+    if (!allow(use)) {
+      throw denied(use);
+    }
+  }
+
+  /// Returns the failure of a use that is not allowed. It says what would allow it.
+  public static SqlError denied(KeyUse use) {
+    byte[] prefix = use.prefix();
+    int told = Math.min(prefix.length, TOLD_BYTES_MAX);
+    return new SqlError(
+        SqlState.INSUFFICIENT_PRIVILEGE,
+        "permission denied for keys: GRANT %s ON KEYS '%s' allows it"
+            .formatted(
+                use.right(), text(HexFormat.of().formatHex(prefix, 0, told)).replace("'", "''")));
+  }
+
+  /// Returns a prefix as `GRANT` takes it, without quotes.
+  ///
+  /// @param prefix as {@link RoleDescriptor#keys} has it
+  public static String text(String prefix) {
+    return BytesText.writeEscaped(new Bytes(HexFormat.of().parseHex(prefix)));
+  }
+
+  /// Reads a prefix, for {@link RoleDescriptor#keys}: text that stands for its UTF-8 bytes, or what
+  /// else PostgreSQL takes for a `bytea`.
+  ///
+  /// @throws SqlError if it is neither, or longer than any key
+  public static String prefix(String text) {
+    byte[] prefix = BytesText.read(text).array();
+    if (prefix.length > StoredKey.KEY_BYTES_MAX) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "a prefix of %d bytes is longer than any key".formatted(prefix.length));
+    }
+    return HexFormat.of().formatHex(prefix);
+  }
+}

@@ -1,0 +1,51 @@
+package io.halcyon.sql.privilege;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.text.scalar.BytesText;
+import io.halcyon.sql.value.Bytes;
+import java.util.Arrays;
+import java.util.Objects;
+
+/// Something that is done with a range of stored keys of the key-value interface, and needs a
+/// right.
+///
+/// @param start inclusive
+/// @param end exclusive
+public record KeyUse(KeyRight right, byte[] start, byte[] end) {
+  private static final int AREA_BYTES_MAX = 64;
+
+  /// Returns the use of one stored key.
+  public static KeyUse of(KeyRight right, byte[] key) {
+    return new KeyUse(right, key, Arrays.copyOf(key, key.length + 1));
+  }
+
+  /// Returns the use of all stored keys that begin alike.
+  public static KeyUse ofPrefix(KeyRight right, byte[] prefix) {
+    return new KeyUse(right, prefix, Objects.requireNonNull(StoredKey.prefixEnd(prefix)));
+  }
+
+  /// Returns the longest beginning that all the keys have in common, without the keyspace's byte.
+  byte[] prefix() {
+    int common = Arrays.mismatch(start, end);
+    // `a/` to `a0` is what begins with `a/`, although the bounds have less in common.
+    boolean whole =
+        common >= 0
+            && common < start.length
+            && end.length == common + 1
+            && (end[common] & 0xFF) == (start[common] & 0xFF) + 1;
+    int length = whole ? common + 1 : common;
+    return Arrays.copyOfRange(start, Math.min(1, length), length);
+  }
+
+  /// Returns what the keys have in common up to the last `/` or `:`, for instance `keys 'orders/'`:
+  /// enough for an audit, which should not tell keys.
+  public String area() {
+    byte[] common = prefix();
+    int length = Math.min(common.length, AREA_BYTES_MAX);
+    while (length > 0 && common[length - 1] != '/' && common[length - 1] != ':') {
+      length--;
+    }
+    return "keys '%s'".formatted(BytesText.writeEscaped(new Bytes(Arrays.copyOf(common, length))));
+  }
+}

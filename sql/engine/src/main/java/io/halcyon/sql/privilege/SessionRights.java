@@ -1,0 +1,40 @@
+package io.halcyon.sql.privilege;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+
+/// What a user may do with the sessions of others, by PostgreSQL's rules. Immutable.
+public final class SessionRights {
+  private final CatalogSnapshot catalog;
+  private final SessionContext session;
+  private final Authority user;
+
+  public SessionRights(CatalogSnapshot catalog, SessionContext session) {
+    this.catalog = catalog;
+    this.session = session;
+    this.user = Authority.of(catalog, session);
+  }
+
+  /// Returns whether the user may see what a session of `owner` does, and where it comes from.
+  public boolean maySee(String owner) {
+    RoleDescriptor role = catalog.role(owner);
+    return user.isSuperuser() || (role != null && user.includes(role));
+  }
+
+  /// @throws SqlError 42501 if the user may neither cancel nor end a session of `owner`
+  public void requireSignal(int processId, String owner) {
+    boolean above = !user.isSuperuser() && Authority.of(catalog, owner).isSuperuser();
+    boolean allowed = !above && maySee(owner);
+    session.services().oversight().used("SIGNAL", "session " + processId, allowed);
+    if (!allowed) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          above
+              ? "must be a superuser to signal a superuser's session"
+              : "must be a member of the role whose session is signalled");
+    }
+  }
+}

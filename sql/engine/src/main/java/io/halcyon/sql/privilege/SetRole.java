@@ -1,0 +1,82 @@
+package io.halcyon.sql.privilege;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+
+/// The setting `role`: whose rights a session has in the place of its user's. Stateless.
+public final class SetRole {
+  public static final String SETTING = "role";
+
+  /// The setting by which a superuser replaces the session's user.
+  public static final String AUTHORIZATION = "session_authorization";
+
+  /// Its value while the session has its user's own.
+  public static final String NONE = "none";
+
+  private SetRole() {}
+
+  /// Returns whether a setting decides whose privileges a session has.
+  public static boolean isIdentity(String name) {
+    return SETTING.equalsIgnoreCase(name) || AUTHORIZATION.equalsIgnoreCase(name);
+  }
+
+  /// Returns whether a setting and its value name a role to act as.
+  public static boolean names(String name, String value) {
+    return AUTHORIZATION.equalsIgnoreCase(name)
+        || (SETTING.equalsIgnoreCase(name) && !value.equals(NONE));
+  }
+
+  /// Requires that a session may set what {@link #names} a role.
+  public static void requireSetting(
+      CatalogSnapshot catalog, SessionContext session, String name, String value) {
+    if (AUTHORIZATION.equalsIgnoreCase(name)) {
+      requireAuthorization(catalog, session, value);
+    } else {
+      require(catalog, session, value);
+    }
+  }
+
+  private static void requireAuthorization(
+      CatalogSnapshot catalog, SessionContext session, String name) {
+    String login = Acting.of(session).login();
+    if (name.equals(login)) {
+      return;
+    }
+    var _ = role(catalog, name);
+    if (!Authority.of(catalog, login, session.services().authenticated()).isSuperuser()) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied to set session authorization \"%s\"".formatted(name));
+    }
+  }
+
+  /// Requires that a session may act as a role. That is asked when it says so, and at each
+  /// statement: it may have said so when it connected, or have lost the right since.
+  ///
+  /// @throws SqlError 22023 if there is no such role, 42501 if its user is no member
+  public static void require(CatalogSnapshot catalog, SessionContext session, String name) {
+    String user = Acting.of(session).sessionUser();
+    requireAuthorization(catalog, session, user);
+    if (name.equals(user)) {
+      return;
+    }
+    RoleDescriptor role = role(catalog, name);
+    if (!Authority.of(catalog, user, session.services().authenticated()).isMemberOf(role)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
+    }
+  }
+
+  private static RoleDescriptor role(CatalogSnapshot catalog, String name) {
+    RoleDescriptor role = catalog.role(name);
+    if (role == null || role.id() == RoleDescriptor.PUBLIC.id()) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(name));
+    }
+    return role;
+  }
+}

@@ -1,0 +1,207 @@
+package io.halcyon.sql.restore;
+
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Restores tables of a backup: all that its catalog has, into a cluster that has none; or some,
+/// beside those that are there.
+///
+/// Their keys are loaded under numbers of their own, to which no catalog leads (docs/adr/0025);
+/// then {@link #finish} commits a catalog that does. So they appear at once and whole, and nothing
+/// that was stored in this cluster before can be in their way.
+///
+/// Immutable; thread-safe.
+public final class TableRestore {
+  private final SavedCatalog saved;
+  private final List<String> names;
+
+  /// @param names of tables, as written in SQL; none for everything
+  public TableRestore(SavedCatalog saved, List<String> names) {
+    this.saved = saved;
+    this.names = List.copyOf(names);
+  }
+
+  /// Takes a number for each under which the backup has keys that are needed.
+  ///
+  /// @return the new numbers, by those in the backup
+  /// @throws SqlError if the cluster cannot take the tables
+  public Map<Integer, Integer> begin(Storage storage) {
+    CatalogSnapshot target = storage.look(CatalogStore::load);
+    if (names.isEmpty()) {
+      CatalogLevel.require(storage, target, saved.snapshot());
+    }
+    List<Descriptor> objects = wanted(target).objects();
+    CatalogLevel.require(storage, target, objects);
+    NavigableSet<Integer> needed = numbers(objects);
+    Map<Integer, Integer> numbers = new TreeMap<>();
+    if (!needed.isEmpty()) {
+      Iterator<Integer> drafts = StorageNumbers.drafts(storage, needed.size()).iterator();
+      needed.forEach(number -> numbers.put(number, drafts.next()));
+    }
+    return numbers;
+  }
+
+  /// Keeps numbers while their keys are loaded; to be called every few minutes.
+  ///
+  /// @throws SqlError if that was not done for too long
+  public static void keep(Storage storage, List<Integer> numbers) {
+    storage.change(transaction -> {
+      if (!StorageNumbers.keepAll(transaction, numbers)) {
+        throw givenUp();
+      }
+    });
+  }
+
+  private static SqlError givenUp() {
+    return new SqlError(
+        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "the restore timed out and its loaded data was discarded: run it again");
+  }
+
+  /// Has the catalog lead to what was loaded. May be repeated.
+  ///
+  /// @param transaction that changes the catalog, see `StoredEngine.changeCatalog`
+  /// @param level the cluster version
+  /// @param numbers that {@link #begin} has returned
+  /// @return the ids of the tables; none if an earlier call has done it, whose answer was lost
+  /// @throws SqlError if the cluster cannot take the tables any more
+  public List<Integer> finish(
+      StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {
+    CatalogSnapshot now = CatalogStore.load(transaction);
+    if (!numbers.isEmpty() && numbers.values().stream().allMatch(number -> leads(now, number))) {
+      return List.of();
+    }
+    Wanted wanted = wanted(now);
+    if (!numbers.keySet().equals(numbers(wanted.objects()))) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "the cluster's types or sequences have changed since the restore began: run it "
+              + "again");
+    }
+    if (!StorageNumbers.publishAll(transaction, numbers.values())) {
+      throw givenUp();
+    }
+    Renumbering renumbering = new Renumbering(ids(transaction, wanted), numbers);
+    if (names.isEmpty()) {
+      saved.takeIds(transaction);
+    }
+    List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
+    int implied = SchemaDescriptor.PUBLIC.id();
+    boolean dropped = names.isEmpty() && saved.snapshot().find(implied) == null;
+    CatalogEdit edit = new CatalogEdit(now);
+    edit.replace(objects, dropped ? List.of(implied) : List.of());
+    edit.write(transaction, level, _ -> false);
+    return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
+  }
+
+  private static boolean leads(CatalogSnapshot catalog, int number) {
+    return catalog.leadsTo(number)
+        || catalog.withPart(number).stream()
+            .anyMatch(object ->
+                object instanceof SequenceDescriptor sequence && sequence.position() == number);
+  }
+
+  /// What is to be written.
+  ///
+  /// @param objects as they are in the backup
+  /// @param known ids that stand for others
+  private record Wanted(List<Descriptor> objects, Map<Integer, Integer> known) {}
+
+  private Wanted wanted(CatalogSnapshot target) {
+    if (names.isEmpty()) {
+      requireNone(target);
+      List<Descriptor> objects = new ArrayList<>(saved.objects());
+      DatabaseDescriptor first = saved.snapshot().database();
+      // It says whether there is a schema public.
+      if (!objects.contains(first) && !first.equals(target.database())) {
+        objects.add(first);
+      }
+      return new Wanted(objects, Map.of());
+    }
+    CatalogSnapshot backup = saved.snapshot();
+    Map<DatabaseDescriptor, List<String>> byDatabase =
+        names.stream()
+            .collect(Collectors.groupingBy(name -> backup.databaseNamedIn(QuotedName.parts(name))));
+    Wanted all = new Wanted(new ArrayList<>(), new HashMap<>());
+    byDatabase.forEach((database, tables) -> {
+      int there =
+          database.id() == DatabaseDescriptor.FIRST_ID
+              ? database.id()
+              : target.requireDatabase(database.name()).id();
+      Choice choice = new Choice(backup.in(database.id()), tables, target.in(there));
+      all.objects().addAll(choice.taken());
+      all.known().putAll(choice.known());
+    });
+    return all;
+  }
+
+  /// Objects that are always there, as the first role, are no hindrance.
+  private static void requireNone(CatalogSnapshot target) {
+    for (Descriptor object : target.all()) {
+      if (object.id() >= CatalogSnapshot.FIRST_USER_ID) {
+        throw new SqlError(
+            SqlState.DUPLICATE_OBJECT,
+            ("the cluster has tables or other objects of SQL, such as \"%s\": restore into an empty"
+                    + " cluster, or name the tables to restore")
+                .formatted(object.name()));
+      }
+    }
+  }
+
+  /// Returns the numbers of the keys of objects.
+  private static NavigableSet<Integer> numbers(List<Descriptor> objects) {
+    NavigableSet<Integer> numbers = new TreeSet<>();
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor table) {
+        numbers.add(table.storage());
+        table.indexes().stream()
+            .map(IndexDescriptor::storage)
+            .filter(storage -> storage != 0)
+            .forEach(numbers::add);
+      } else if (object instanceof SequenceDescriptor sequence) {
+        numbers.add(sequence.positionKey());
+      }
+    }
+    return numbers;
+  }
+
+  /// Returns the new ids; a whole catalog keeps its own.
+  private Map<Integer, Integer> ids(StorageTransaction transaction, Wanted wanted) {
+    Map<Integer, Integer> ids = new HashMap<>(wanted.known());
+    if (!names.isEmpty()) {
+      Set<Integer> old = new HashSet<>();
+      wanted.objects().forEach(object -> old.addAll(Choice.ids(object)));
+      int next = CatalogStore.takeIds(transaction, old.size());
+      for (int id : old) {
+        ids.put(id, next++);
+      }
+    }
+    return ids;
+  }
+}

@@ -1,0 +1,70 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.Authority;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Where a session that is let in works, and with which settings.
+///
+/// @param stored the settings of its role and its database
+public record Admission(DatabaseDescriptor database, Map<String, String> stored) {
+  /// Lets a user in.
+  ///
+  /// @param name of the database; empty for the first
+  /// @param authenticated whether he has proved who he is
+  /// @throws SqlError 3D000 if there is no such database, 55000 if it takes no connections, 42501
+  ///   if not his
+  public static Admission of(
+      CatalogSnapshot catalog, String name, String user, boolean authenticated) {
+    Authority authority = Authority.of(catalog, user, authenticated);
+    RoleDescriptor role = authority.role();
+    DatabaseDescriptor database = catalog.database(name);
+    // Clients that were given neither name say the login's name twice: `psql -h localhost`.
+    boolean unsaid = name.isEmpty() || (name.equals(user) && role == null && !authenticated);
+    if (database == null && unsaid) {
+      database = catalog.whole().database();
+    }
+    if (database == null) {
+      throw DatabaseDescriptor.missing(name)
+          .withHint(
+              "Connect to \"%s\" and use CREATE DATABASE to create other databases."
+                  .formatted(catalog.whole().database().name()));
+    }
+    if (!database.allowsConnections()) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "database \"%s\" is not currently accepting connections".formatted(database.name()));
+    }
+    if (!authority.may(Privilege.CONNECT, database.id())) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied for database \"%s\"".formatted(database.name()))
+          .withDetail("User does not have CONNECT privilege.");
+    }
+    // The later ones take precedence, as in PostgreSQL.
+    Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    stored.putAll(catalog.everybody().settings());
+    stored.putAll(database.settingsOf(catalog.everybody()));
+    if (role != null) {
+      stored.putAll(role.settings());
+      stored.putAll(database.settingsOf(role));
+    }
+    return new Admission(database, stored);
+  }
+
+  /// Returns the settings that the session begins with.
+  ///
+  /// @param asked by its client
+  public Map<String, String> settings(Map<String, String> asked) {
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    all.putAll(stored);
+    all.putAll(asked);
+    return all;
+  }
+}

@@ -1,0 +1,68 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoleStatement.GrantKeys;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.KeyRights;
+import io.halcyon.sql.table.DdlTransaction;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// Runs `GRANT` and `REVOKE` of rights on keys of the key-value interface. Keys have no owners, so
+/// that only superusers give them away.
+///
+/// @param session whose statement it is
+record KeyGrants(DdlTransaction transaction, SessionContext session) {
+  /// @return the command tag
+  String run(GrantKeys grant) {
+    if (!Authority.of(transaction.snapshot(), session).isSuperuser()) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for keys: only superusers grant privileges on them");
+    }
+    Set<KeyRight> rights = rights(grant);
+    List<String> prefixes = grant.prefixes().stream().map(KeyRights::prefix).toList();
+    for (RoleSpec grantee : grant.grantees()) {
+      for (String prefix : prefixes) {
+        RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
+        EnumSet<KeyRight> allowed = EnumSet.noneOf(KeyRight.class);
+        allowed.addAll(role.keys().getOrDefault(prefix, Set.of()));
+        boolean changes = grant.grant() ? allowed.addAll(rights) : allowed.removeAll(rights);
+        if (changes) {
+          transaction.edit().put(role.withKeys(prefix, allowed));
+        }
+      }
+    }
+    return grant.grant() ? "GRANT" : "REVOKE";
+  }
+
+  private static Set<KeyRight> rights(GrantKeys grant) {
+    EnumSet<KeyRight> rights = EnumSet.noneOf(KeyRight.class);
+    for (RoleStatement.Privilege named : grant.privileges()) {
+      String name = named.name().toUpperCase(Locale.ROOT);
+      KeyRight right =
+          switch (name) {
+            case "READ" -> KeyRight.READ;
+            case "WRITE" -> KeyRight.WRITE;
+            default -> throw invalid("invalid privilege type %s for keys".formatted(name), named);
+          };
+      if (!named.columns().isEmpty()) {
+        throw invalid("keys have no columns", named);
+      }
+      rights.add(right);
+    }
+    return rights.isEmpty() ? EnumSet.allOf(KeyRight.class) : rights;
+  }
+
+  private static SqlError invalid(String message, RoleStatement.Privilege at) {
+    return new SqlError(PrivilegeChanges.INVALID_GRANT_OPERATION, message, at.at());
+  }
+}

@@ -1,0 +1,172 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.Acl;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.table.DdlTransaction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Gives objects other owners. Stateless.
+public final class Owners {
+  private Owners() {}
+
+  /// Gives an object to a role, a table with the sequences of its columns.
+  ///
+  /// @throws SqlError 42501 if the session's user does not own it, or is no member of that role;
+  ///   42704 if there is no such role
+  public static void give(
+      DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
+    CatalogSnapshot catalog = transaction.snapshot();
+    Authority authority = Authority.of(catalog, session);
+    authority.requireOwner(object.id());
+    RoleDescriptor owner = own(catalog, session, to);
+    if (object instanceof Relation relation && !authority.isSuperuser()) {
+      Authority.of(catalog, owner.name()).require(Privilege.CREATE, relation.schema());
+    }
+    Set<Integer> given = new TreeSet<>(Set.of(object.id()));
+    catalog.sequencesOf(object.id()).forEach(sequence -> given.add(sequence.id()));
+    transfer(transaction.edit(), given, owner);
+  }
+
+  /// Makes objects a role's, whoever has owned them.
+  public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+    CatalogSnapshot before = edit.snapshot();
+    // What an owner was granted is part of owning, and ends with it.
+    for (int object : given) {
+      RoleDescriptor former = edit.snapshot().owner(object);
+      if (former.privileges().containsKey(object)) {
+        edit.put(former.with(object, Set.of()));
+      }
+      passForgone(edit, object, owner.id());
+    }
+    for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
+      if (Lists.any(given, role.owns()::contains)) {
+        edit.put(role.disowning(given));
+      }
+    }
+    // What nobody owns is the first role's.
+    if (owner.id() != RoleDescriptor.FIRST.id()
+        && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
+      edit.put(now.owning(given));
+    }
+    for (int object : Lists.filter(given, each -> Acl.hasEntries(before, each))) {
+      Acl.of(before, object).transferred(edit.snapshot()).changes().forEach(edit::put);
+    }
+  }
+
+  /// What an owner lacks the next one lacks too, unless that one has been granted it.
+  private static void passForgone(CatalogEdit edit, int object, int to) {
+    RoleDescriptor former = edit.snapshot().owner(object);
+    Set<Privilege> forgone = new HashSet<>(former.forgoneOn(object));
+    if (!forgone.isEmpty()
+        && former.id() != to
+        && edit.snapshot().find(to) instanceof RoleDescriptor heir) {
+      forgone.removeIf(privilege -> heir.has(privilege, object));
+      edit.put(former.forgoing(object, Set.of()));
+      edit.put(heir.forgoing(object, forgone));
+    }
+  }
+
+  /// Returns a role whose rights the session's user has. Where nobody is asked who he is, a user
+  /// without a role is as good as the first one.
+  ///
+  /// @throws SqlError 42501 if he has not; 42704 if there is no such role
+  public static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
+    Authority authority = Authority.of(catalog, session);
+    boolean self =
+        spec.kind() == RoleSpec.Kind.NAMED
+            ? session.user().equals(spec.name())
+            : spec.kind() != RoleSpec.Kind.PUBLIC;
+    if (self && authority.role() == null && authority.isSuperuser()) {
+      return RoleDescriptor.FIRST;
+    }
+    RoleDescriptor role = RoleChanges.role(catalog, session, spec);
+    if (role.id() == RoleDescriptor.PUBLIC.id()) {
+      throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist", spec.at());
+    }
+    if (!authority.isMemberOf(role)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "must be member of role \"%s\"".formatted(role.name()),
+          spec.at());
+    }
+    return role;
+  }
+
+  /// `REASSIGN OWNED`, of databases and of what is in this one; privileges stay with those who have
+  /// them.
+  static String reassign(
+      DdlTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
+    RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
+    for (RoleSpec spec : reassign.from()) {
+      RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
+      Set<Integer> here = new HashSet<>(role.owns());
+      here.removeIf(id -> transaction.snapshot().find(id) == null);
+      transfer(transaction.edit(), here, heir);
+    }
+    return "REASSIGN OWNED";
+  }
+
+  /// What `DROP OWNED` does to roles: takes away all that they have been granted, but in other
+  /// databases.
+  ///
+  /// @return the objects that they own
+  public static List<Descriptor> dispossess(
+      DdlTransaction transaction, SessionContext session, List<RoleSpec> roles) {
+    Set<Integer> owned = new TreeSet<>();
+    for (RoleSpec spec : roles) {
+      RoleDescriptor role = leaving(transaction, session, spec, "drop");
+      Authority authority = Authority.of(transaction.snapshot(), session);
+      // As for REVOKE: it is not for members to take away what others have given their group.
+      for (int object : role.privileges().keySet()) {
+        if (transaction.snapshot().find(object) != null) {
+          authority.requireOwner(object);
+        }
+      }
+      if (!authority.isSuperuser() && !(role.keys().isEmpty() && role.defaults().isEmpty())) {
+        throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
+      }
+      owned.addAll(role.owns());
+      transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
+      DefaultPrivileges.endOf(role, transaction.edit());
+      for (int object : role.entries().keySet()) {
+        if (transaction.snapshot().find(object) != null && !role.owns().contains(object)) {
+          authority.requireOwner(object);
+          Acl acl = Acl.of(transaction.snapshot(), object);
+          acl.revoke(each -> each.grantee() == role.id(), false, true);
+          acl.changes().forEach(transaction.edit()::put);
+        }
+      }
+    }
+    return owned.stream()
+        .flatMap(id -> Stream.ofNullable(transaction.snapshot().find(id)))
+        .toList();
+  }
+
+  private static RoleDescriptor leaving(
+      DdlTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
+    RoleDescriptor role = own(transaction.snapshot(), session, spec);
+    if (role.isBuiltIn()) {
+      throw new SqlError(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "cannot %s objects owned by role %s because they are required by the database system"
+              .formatted(doing, role.name()));
+    }
+    return role;
+  }
+}

@@ -1,0 +1,148 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.Policies;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What names mean in a condition of a policy: what they did when it was made, whatever the search
+/// path is. Whom it is applied to must be allowed to read what it names, under the policies of
+/// that; he needs no rights on schemas. Serves one statement.
+///
+/// @param guard of the statement
+record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) implements Catalog {
+  /// Returns those of a table's policies that are for somebody.
+  static Policies policies(
+      TableDescriptor table, Authority reader, ReadingGuard guard, CatalogSnapshot catalog) {
+    List<Policies.Rule> rules = new ArrayList<>();
+    for (Policy policy : table.security().policies()) {
+      if (reader.isAmong(policy.roles())) {
+        List<Policies.Written> parts =
+            Lists.map(
+                policy.conditions(),
+                each ->
+                    new Policies.Written(
+                        new Parser(ParserConfig.DEFAULT).expression(each.text()),
+                        new PolicyNames(
+                            guard,
+                            SystemTables.ofTexts(catalog).inside(each.asView(table, catalog)),
+                            reader),
+                        !each.names().isEmpty()));
+        rules.add(
+            new Policies.Rule(
+                policy.name(),
+                policy.command(),
+                policy.permissive(),
+                policy.using() == null ? null : parts.getFirst(),
+                parts.isEmpty() ? null : parts.getLast()));
+      }
+    }
+    return new Policies(catalog.described(table), rules);
+  }
+
+  /// Who makes a dump wants all rows or an error.
+  ///
+  /// @throws SqlError 42501 if `row_security` is off
+  static void requireWanted(TableDescriptor table, Authority reader, SessionContext session) {
+    if (Authority.wantsPolicies(session)) {
+      return;
+    }
+    SqlError error =
+        new SqlError(
+            SqlState.INSUFFICIENT_PRIVILEGE,
+            "query would be affected by row-level security policy for table \"%s\""
+                .formatted(table.name()));
+    throw reader.owns(table.id())
+        ? error.withHint(
+            "To disable the policy for the table's owner, use ALTER TABLE NO FORCE ROW LEVEL SECURITY.")
+        : error;
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relation(List<String> name) {
+    return guard.readBy(reader, names.relation(name));
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return guard.relationOfView(view, name);
+  }
+
+  @Override
+  public ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
+    return view == 0
+        ? guard.columnUse(reader, relation, command)
+        : guard.columnUse(relation, view, command);
+  }
+
+  @Override
+  public boolean isBarrier(long view) {
+    return names.isBarrier(view);
+  }
+
+  @Override
+  public @Nullable Policies policies(RelationDescriptor table, long view) {
+    return guard.policies(table, view, reader);
+  }
+
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    return names.collation(name);
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return names.collationName(oid);
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    return names.defaultCollation();
+  }
+
+  @Override
+  public @Nullable SqlType type(List<String> name) {
+    return names.type(name);
+  }
+
+  @Override
+  public List<Function> functions(List<String> name) {
+    names.ownFunctions(name).stream().findFirst().ifPresent(guard::called);
+    return names.functions(name);
+  }
+
+  @Override
+  public void aggregated(Function aggregate) {
+    guard.aggregated(aggregate);
+  }
+
+  @Override
+  public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
+    return names.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public boolean hasSchema(String name) {
+    return names.hasSchema(name);
+  }
+}

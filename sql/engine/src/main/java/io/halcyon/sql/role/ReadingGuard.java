@@ -1,0 +1,473 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.Policies;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Stands between the binder and the catalog, notes which relations a statement reads, and checks
+/// that its user may read them and change what it changes. Serves one statement.
+///
+/// Who may read a view may read its tables through it, for as long as the view's owner may; it is
+/// the owner, too, whom their policies are chosen for.
+public final class ReadingGuard implements Catalog {
+  private final CatalogView catalog;
+  private final Authority authority;
+  private final SessionContext session;
+  private final Oversight log;
+  private final List<RelationDescriptor> read = new ArrayList<>();
+  private final List<RelationDescriptor> locked = new ArrayList<>();
+  private final List<Indirect> indirect = new ArrayList<>();
+  private final List<UsedColumns> ownColumns = new ArrayList<>();
+  private final List<UsedColumns> indirectColumns = new ArrayList<>();
+  private final Set<TableUse> uses = new LinkedHashSet<>();
+  private final Set<Integer> tables = new TreeSet<>();
+  private final Set<Integer> written = new TreeSet<>();
+  private final Map<String, Relation.Found> names = new HashMap<>();
+  private final Map<Integer, Integer> calls = new HashMap<>();
+
+  /// Whom policies are chosen for; null if none are applied.
+  private @Nullable Authority subject;
+
+  private boolean policed;
+  private boolean namesRowType;
+
+  /// What a view or a policy reads, and who has to be allowed to.
+  private record Indirect(Authority reader, Privilege privilege, int relation) {}
+
+  /// @param session whose user is to be allowed what is done, and whose log is told what is refused
+  public ReadingGuard(CatalogView catalog, SessionContext session) {
+    this.catalog = catalog;
+    this.authority = Authority.of(catalog.snapshot(), session);
+    this.subject = authority;
+    this.session = session;
+    this.log = session.services().oversight();
+  }
+
+  /// Says that what is bound will not be run as it is, so that it needs no policies.
+  public ReadingGuard withoutPolicies() {
+    subject = null;
+    return this;
+  }
+
+  /// Says that it is the query of a materialized view, whose rows are for that one's owner.
+  public ReadingGuard refreshing(int view) {
+    subject = Authority.ofOwner(catalog.snapshot(), view);
+    return this;
+  }
+
+  /// Returns what was checked and allowed.
+  public List<TableUse> uses() {
+    return List.copyOf(uses);
+  }
+
+  /// Requires a privilege on any column; those that are used are checked last.
+  private void require(Privilege privilege, RelationDescriptor relation) {
+    audited(
+        privilege, relation, () -> authority.requireOn(privilege, (int) relation.id(), List.of()));
+    uses.add(new TableUse(privilege, relation.schema() + "." + relation.name()));
+  }
+
+  private void audited(Privilege privilege, RelationDescriptor relation, Runnable check) {
+    try {
+      check.run();
+    } catch (SqlError e) {
+      log.used(privilege.name(), relation.schema() + "." + relation.name(), false);
+      throw e;
+    }
+  }
+
+  @Override
+  public ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
+    if (view != 0) {
+      return columnUse(readerOf(view), relation, command);
+    }
+    ownColumns.add(new UsedColumns(authority, Privilege.valueOf(command.name()), relation));
+    return ownColumns.getLast();
+  }
+
+  /// The same for a relation that a view or a policy names.
+  ColumnUse columnUse(Authority reader, RelationDescriptor relation, Command command) {
+    indirectColumns.add(new UsedColumns(reader, Privilege.valueOf(command.name()), relation));
+    return indirectColumns.getLast();
+  }
+
+  private void requireColumns() {
+    CatalogSnapshot snapshot = catalog.snapshot();
+    ownColumns.forEach(
+        used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
+    for (UsedColumns used : indirectColumns) {
+      // DML that names no column needs no SELECT through a view. But whoever may read only some
+      // columns
+      // must not test the others by the WHERE of a view of their own.
+      if (used.user.mayOnAnyColumn(used.privilege, (int) used.relation.id())) {
+        used.requireOf(used.user, snapshot);
+      }
+    }
+  }
+
+  /// `ON CONFLICT ON CONSTRAINT` reads the constraint's columns without naming them.
+  private void readsConstraint(Target target, String name) {
+    TableDescriptor table = catalog.snapshot().table((int) target.relation().id());
+    IndexDescriptor index = table.index(name);
+    if (index != null) {
+      long view = target.views().isEmpty() ? 0 : target.views().getLast().relation().id();
+      ColumnUse use = columnUse(target.relation(), view, Command.SELECT);
+      index
+          .parts()
+          .forEach(part ->
+              use.add(part.column() == 0 ? ColumnUse.WHOLE_ROW : table.ordinal(part.column())));
+    }
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relation(List<String> name) {
+    RelationDescriptor found = noted(catalog.relation(name));
+    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+      read.add(found);
+      int columns = (int) found.columns().stream().filter(column -> !column.hidden()).count();
+      names.put(Relation.written(name), new Relation.Found((int) found.id(), columns));
+    }
+    return found;
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return readBy(readerOf(view), catalog.relationOfView(view, name));
+  }
+
+  @Override
+  public @Nullable RelationDescriptor changed(long view, List<String> name) {
+    return noted(catalog.changed(view, name));
+  }
+
+  @Override
+  public void locked(RelationDescriptor relation, long view) {
+    if (relation.kind() == RelationDescriptor.Kind.VIRTUAL) {
+      return;
+    }
+    if (view == 0) {
+      locked.add(relation);
+    } else {
+      indirect.add(new Indirect(readerOf(view), Privilege.UPDATE, (int) relation.id()));
+    }
+  }
+
+  @Override
+  public CheckOption checkOption(long view) {
+    return catalog.checkOption(view);
+  }
+
+  /// A temporary view has no recorded owner, so it lends no privileges.
+  private Authority readerOf(long view) {
+    return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
+            && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))
+        ? Objects.requireNonNullElse(subject, authority)
+        : Authority.ofOwner(catalog.snapshot(), (int) view);
+  }
+
+  /// Takes note of what a view or a policy names.
+  @Nullable RelationDescriptor readBy(Authority reader, @Nullable RelationDescriptor found) {
+    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+      indirect.add(new Indirect(reader, Privilege.SELECT, (int) found.id()));
+    }
+    return noted(found);
+  }
+
+  @Override
+  public boolean isTriggered(long view, Command command) {
+    return catalog.isTriggered(view, command);
+  }
+
+  @Override
+  public boolean isBarrier(long view) {
+    return catalog.isBarrier(view);
+  }
+
+  @Override
+  public @Nullable Policies policies(RelationDescriptor table, long view) {
+    return subject == null ? null : policies(table, view, subject);
+  }
+
+  /// @param otherwise whom they are for unless a view names the table
+  @Nullable Policies policies(RelationDescriptor relation, long view, Authority otherwise) {
+    if (!(catalog.snapshot().find((int) relation.id()) instanceof TableDescriptor table)
+        || !table.security().enabled()) {
+      return null;
+    }
+    Authority reader = view == 0 ? otherwise : readerOf(view);
+    if (!reader.isUnderPoliciesOf(table)) {
+      return null;
+    }
+    PolicyNames.requireWanted(table, reader, session);
+    policed = true;
+    return PolicyNames.policies(table, reader, this, catalog.snapshot());
+  }
+
+  /// Takes note of a user's function that a name means.
+  void called(FunctionDescriptor function) {
+    String schema = catalog.snapshot().schemaName(function.schema());
+    uses.add(new TableUse(Privilege.EXECUTE, schema + "." + function.name()));
+  }
+
+  private @Nullable RelationDescriptor noted(@Nullable RelationDescriptor found) {
+    if (found != null
+        && catalog.snapshot().find((int) found.id()) instanceof TableDescriptor table) {
+      tables.add(table.id());
+    }
+    return found;
+  }
+
+  /// Returns {@link #relations} by how they were named.
+  public Map<String, Relation.Found> names() {
+    return Map.copyOf(names);
+  }
+
+  /// Returns which stored relations have been named so far, by id, each once.
+  public List<Integer> relations() {
+    return read.stream().map(relation -> (int) relation.id()).distinct().sorted().toList();
+  }
+
+  /// Returns the tables that running the statement may touch: by their names, through views, or by
+  /// foreign keys.
+  public List<Integer> tables() {
+    return List.copyOf(tables);
+  }
+
+  /// Returns those of {@link #tables} whose rows it may change; of a locking query, all.
+  public List<Integer> written() {
+    boolean locks =
+        written.isEmpty() && Lists.any(uses(), use -> use.privilege() == Privilege.UPDATE);
+    return List.copyOf(locks ? tables : written);
+  }
+
+  /// Returns whether one of {@link #relations} is a session's own.
+  public boolean readsTemporary() {
+    return relations().stream()
+        .anyMatch(id -> SchemaDescriptor.isTemporary(catalog.snapshot().find(id)));
+  }
+
+  /// Returns what finds the targets of changes, and takes note of the tables that these reach.
+  public Function<RelationDescriptor, Target> targets(Function<RelationDescriptor, Target> made) {
+    return relation -> {
+      Target target = made.apply(relation);
+      written.addAll(catalog.snapshot().reachedFrom((int) relation.id()));
+      tables.addAll(written);
+      return target;
+    };
+  }
+
+  /// Checks that rows may be copied into a table, and tells so.
+  ///
+  /// @param columns their `attnum`s
+  public void copiesInto(RelationDescriptor table, List<Integer> columns) {
+    require(Privilege.INSERT, table);
+    audited(
+        Privilege.INSERT,
+        table,
+        () -> authority.requireColumns(Privilege.INSERT, (int) table.id(), columns));
+    if (policies(table, 0) != null) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "COPY FROM not supported with row-level security")
+          .withHint("Use INSERT statements instead.");
+    }
+    uses.forEach(use -> log.used(use.privilege().name(), use.relation(), true));
+  }
+
+  /// Checks a bound query.
+  public void require(List<BoundQuery.Changed> changes) {
+    for (RelationDescriptor relation : read) {
+      require(Privilege.SELECT, relation);
+    }
+    changes.forEach(each -> require(each.change()));
+    locked.forEach(relation -> require(Privilege.UPDATE, relation));
+    indirect.forEach(
+        each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
+    requireColumns();
+  }
+
+  /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
+  public void requireForRefresh(int view) {
+    require(List.of());
+    Authority owner = Authority.ofOwner(catalog.snapshot(), view);
+    relations().forEach(relation -> owner.requireColumns(Privilege.SELECT, relation, List.of()));
+    ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
+    // Policies ask who the current user is.
+    if (policed && !Objects.equals(owner.role(), authority.role())) {
+      throw SqlError.unsupported(
+              "refreshing another role's materialized view over tables with row-level security")
+          .withHint("SET ROLE to its owner first.");
+    }
+  }
+
+  /// Checks a bound change.
+  public void require(BoundChange change, List<BoundQuery.Changed> beside) {
+    require(change);
+    require(beside);
+  }
+
+  /// Through views, each one's owner needs on the next what the user needs on the first.
+  private void require(Privilege privilege, Target target) {
+    List<Target.View> views = target.views();
+    require(privilege, views.isEmpty() ? target.relation() : views.getFirst().relation());
+    for (int i = 0; i < views.size(); i++) {
+      RelationDescriptor next =
+          i + 1 < views.size() ? views.get(i + 1).relation() : target.relation();
+      indirect.add(
+          new Indirect(readerOf(views.get(i).relation().id()), privilege, (int) next.id()));
+    }
+  }
+
+  private void require(BoundChange change) {
+    Target table = change.target();
+    switch (change) {
+      case BoundChange.Insert insert -> {
+        require(Privilege.INSERT, table);
+        BoundChange.Conflict conflict = insert.conflict();
+        if (conflict != null && conflict.constraint() != null) {
+          readsConstraint(table, conflict.constraint());
+        }
+        if (conflict != null && conflict.update() != null) {
+          require(Privilege.UPDATE, table);
+        }
+      }
+      case BoundChange.Update _ -> require(Privilege.UPDATE, table);
+      case BoundChange.Delete _ -> require(Privilege.DELETE, table);
+      case BoundChange.Merge merge -> {
+        for (BoundChange.Merge.When when : merge.whens()) {
+          switch (when.action()) {
+            case BoundChange.Merge.Nothing _ -> {
+              // Needs no more than to look.
+            }
+            case BoundChange.Merge.Remove _ -> require(Privilege.DELETE, table);
+            case BoundChange.Merge.Replace _ -> require(Privilege.UPDATE, table);
+            case BoundChange.Merge.Add _ -> require(Privilege.INSERT, table);
+          }
+        }
+      }
+    }
+    if (change.reads()) {
+      require(Privilege.SELECT, table);
+    }
+  }
+
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    return catalog.collation(name);
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return catalog.collationName(oid);
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    return catalog.defaultCollation();
+  }
+
+  @Override
+  public @Nullable SqlType type(List<String> name) {
+    SqlType type = catalog.type(name);
+    namesRowType |= type != null && RowTypes.relation(type.oid()) != 0;
+    return type;
+  }
+
+  /// Returns whether a name may have meant the type of a table's rows.
+  public boolean namesRowType() {
+    return namesRowType;
+  }
+
+  @Override
+  public List<io.halcyon.sql.function.Function> functions(List<String> name) {
+    requireSchemaOf(name);
+    return catalog.functions(name);
+  }
+
+  private void requireSchemaOf(List<String> function) {
+    List<FunctionDescriptor> own = catalog.ownFunctions(function);
+    if (!own.isEmpty()) {
+      authority.require(Privilege.USAGE, own.getFirst().schema());
+    }
+  }
+
+  @Override
+  public List<io.halcyon.sql.function.Function> overloads(List<String> name) {
+    requireSchemaOf(name);
+    return catalog.overloads(name, session.services().runningFunction());
+  }
+
+  @Override
+  public int schemaOf(io.halcyon.sql.function.Function function) {
+    return catalog.schemaOf(function);
+  }
+
+  @Override
+  public void chosen(io.halcyon.sql.function.Function function, Position at) {
+    FunctionDescriptor meant = catalog.snapshot().routines().of(function.id()).descriptor();
+    authority.require(Privilege.USAGE, meant.schema());
+    called(meant);
+    calls.put(at.offset(), meant.schema());
+  }
+
+  @Override
+  public void aggregated(io.halcyon.sql.function.Function aggregate) {
+    indirect.add(new Indirect(authority, Privilege.EXECUTE, aggregate.id()));
+  }
+
+  /// Returns the ids of the schemas of the users' functions that are called, by the calls' offsets.
+  public Map<Integer, Integer> calls() {
+    return Map.copyOf(calls);
+  }
+
+  @Override
+  public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
+    return catalog.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public boolean hasSchema(String name) {
+    return catalog.hasSchema(name);
+  }
+
+  @Override
+  public List<io.halcyon.sql.function.Function> functionsOfView(List<String> name) {
+    catalog.ownFunctions(name).stream().findFirst().ifPresent(this::called);
+    return catalog.functions(name);
+  }
+}

@@ -1,0 +1,50 @@
+package io.halcyon.sql.role;
+
+import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.settings.StoredSettings;
+import io.halcyon.sql.table.DdlTransaction;
+import java.util.Map;
+
+/// Runs `ALTER ROLE … SET` and `ALTER DATABASE … SET`: what later sessions begin with.
+record SettingChanges(DdlTransaction transaction, SessionContext session, int level) {
+  /// @return the command tag
+  String run(RoleStatement.AlterSettings alter) {
+    CatalogSnapshot catalog = transaction.snapshot();
+    Authority authority = Authority.of(catalog, session);
+    RoleSpec spec = alter.role();
+    String name = alter.database();
+    DatabaseDescriptor database = name == null ? null : catalog.requireDatabase(name);
+    RoleDescriptor role = spec == null ? catalog.everybody() : named(spec);
+    if (spec != null) {
+      RoleChanges.requireAltering(authority, role, true);
+    } else if (database != null) {
+      authority.requireOwner(database.id());
+    } else if (!authority.isSuperuser()) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "must be superuser to alter settings globally");
+    }
+    Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
+    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session, level);
+    if (!after.equals(before)) {
+      transaction
+          .edit()
+          .put(database == null ? role.withSettings(after) : database.withSettings(role, after));
+    }
+    return spec == null && database != null ? "ALTER DATABASE" : "ALTER ROLE";
+  }
+
+  private RoleDescriptor named(RoleSpec spec) {
+    if (spec.kind() == RoleSpec.Kind.PUBLIC) {
+      throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist", spec.at());
+    }
+    return RoleChanges.role(transaction.snapshot(), session, spec);
+  }
+}

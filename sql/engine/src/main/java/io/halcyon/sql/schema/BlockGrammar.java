@@ -1,0 +1,98 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.procedural.LocatedStep;
+import io.halcyon.sql.procedural.Step;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the SQL in a block of PL/pgSQL, so that a slip is told when a function is made, and not
+/// when a rare branch of it is first taken. Stateless.
+final class BlockGrammar {
+  private BlockGrammar() {}
+
+  /// @throws SqlError 42601, or 0A000 for what the parser knows to be missing here
+  static void check(Step step) {
+    switch (step) {
+      case Step.Block(_, var declarations, var steps, var handlers, _) -> {
+        declarations.forEach(BlockGrammar::check);
+        check(steps);
+        handlers.forEach(each -> check(each.steps()));
+      }
+      case Step.Choice(_, String operand, var branches, var otherwise) -> {
+        expression(operand);
+        branches.forEach(each -> expression(each.condition()));
+        branches.forEach(each -> check(each.steps()));
+        check(otherwise == null ? List.of() : otherwise);
+      }
+      case Step.Loop(_, Step.Rounds rounds, var steps) -> {
+        check(rounds);
+        check(steps);
+      }
+      case Step.Raise raise -> {
+        raise.arguments().forEach(BlockGrammar::expression);
+        raise.options().values().forEach(BlockGrammar::expression);
+      }
+      case Step.Assert(String condition, String message) -> {
+        expression(condition);
+        expression(message);
+      }
+      case Step.Assign assign -> {
+        for (Step.Subscript subscript : assign.subscripts()) {
+          expression(subscript.lower());
+          expression(subscript.upper());
+        }
+        expression(assign.expression());
+      }
+      case Step.Open open -> check(open.source());
+      case Step.OpenBound open -> open.arguments().forEach(each -> expression(each.expression()));
+      case Step.Fetch fetch -> expression(fetch.count());
+      case Step.Sql sql -> check(sql.source());
+      case Step.Perform perform -> statement(perform.query());
+      case Step.Return(String value) -> expression(value);
+      case Step.ReturnNext(String value) -> expression(value);
+      case Step.ReturnQuery(Step.Source source) -> check(source);
+      case Step.Jump jump -> expression(jump.condition());
+      case Step.Call(String call) -> statement(call);
+      case Step.End _, Step.Close _, Step.RaiseAgain _, Step.Diagnostics _ -> {}
+    }
+  }
+
+  private static void check(List<LocatedStep> steps) {
+    steps.forEach(each -> check(each.step()));
+  }
+
+  private static void check(Step.Declared declared) {
+    switch (declared) {
+      case Step.Declaration variable -> expression(variable.initial());
+      case Step.BoundCursor cursor -> statement(cursor.query());
+      case Step.Alias _ -> {}
+    }
+  }
+
+  private static void check(Step.Rounds rounds) {
+    switch (rounds) {
+      case Step.While(String condition) -> expression(condition);
+      case Step.Range range ->
+          List.of(range.from(), range.to(), range.by()).forEach(BlockGrammar::expression);
+      case Step.OverRows over -> check(over.source());
+      case Step.OverCursor over -> check(over.open());
+      case Step.OverElements over -> expression(over.array());
+    }
+  }
+
+  private static void check(Step.Source source) {
+    source.using().forEach(BlockGrammar::expression);
+    statement(source.dynamic() ? "SELECT " + source.text() : source.text());
+  }
+
+  private static void expression(@Nullable String text) {
+    if (text != null) {
+      statement("SELECT " + text);
+    }
+  }
+
+  private static void statement(String text) {
+    var _ = Scripts.parse(text);
+  }
+}

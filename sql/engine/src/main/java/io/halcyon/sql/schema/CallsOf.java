@@ -1,0 +1,54 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.system.SystemTables;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Tells which texts of a table call a function, and not just another of its name, which may be
+/// somebody else's.
+record CallsOf(Schema schema, FunctionDescriptor function, TableDescriptor table) {
+  /// @param text of a default, a check or an index
+  boolean inExpression(String text) {
+    return in(text, () -> UserCalls.in(List.of(expressions().bind(Texts.parse(text)))));
+  }
+
+  boolean inTrigger(TriggerDescriptor trigger) {
+    String text = trigger.condition();
+    if (text == null) {
+      return false;
+    }
+    var binder = expressions().ofTriggers(table.relation(""));
+    return in(text, () -> UserCalls.in(List.of(binder.condition(Texts.parse(text)))));
+  }
+
+  boolean inPolicy(Policy.Condition condition) {
+    return in(
+        condition.text(),
+        () -> UserCalls.in(new PoliciesOf(schema).bind(condition, table, schema.snapshot())));
+  }
+
+  private boolean in(String text, Supplier<Set<Integer>> called) {
+    CatalogSnapshot catalog = schema.snapshot();
+    return Dependencies.calls(text, function, catalog)
+        && (catalog.routines().named(function.schema(), function.name()).size() == 1
+            || called.get().contains(function.id()));
+  }
+
+  private RowExpressions expressions() {
+    CatalogSnapshot catalog = schema.snapshot();
+    return RowExpressions.over(
+        SystemTables.ofTexts(catalog),
+        SessionContext.FOR_TEXTS,
+        table.relation(catalog.schemaName(table.schema())));
+  }
+}

@@ -1,0 +1,99 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// `ALTER TABLE … ADD COLUMN`. If all rows that are there get the same value, the catalog keeps it
+/// and they are not touched; else they are written anew.
+record ColumnAdder(Schema schema, TableDescriptor table) {
+  /// Adds the column, and returns its constraints, which are still to be added.
+  List<Constraint> add(AlterAction.AddColumn add) {
+    if (table.column(add.column().name()) != null) {
+      schema.skipIf(
+          add.ifNotExists(),
+          new SqlError(
+              SqlState.DUPLICATE_COLUMN,
+              "column \"%s\" of relation \"%s\" already exists"
+                  .formatted(add.column().name(), table.name())));
+      return List.of();
+    }
+    SchemaDescriptor place =
+        (SchemaDescriptor) Objects.requireNonNull(schema.snapshot().find(table.schema()));
+    TableMaker maker = new TableMaker(schema);
+    int id = table.nextColumn();
+    TableMaker.Made made = maker.column(add.column(), id, table.id(), table.name(), place);
+    List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+    columns.add(made.column());
+    TableDescriptor changed =
+        maker.settled(table.withColumns(columns, id + 1), column -> column.id() == id);
+    fill(changed, id);
+    for (TableDescriptor partition : schema.snapshot().partitions().descendants(table)) {
+      new ColumnAdder(schema, partition).inherit(changed.columnById(id));
+    }
+    return made.constraints();
+  }
+
+  private void inherit(ColumnDescriptor column) {
+    if (column.identity()) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "cannot add an identity column to a table that has partitions");
+    }
+    int id = table.nextColumn();
+    fill(
+        table.withColumns(
+            PartitionInheritance.appended(table.columns(), column.inherited(id)), id + 1),
+        id);
+  }
+
+  /// Puts the table with a new column, and decides what the rows that are there get.
+  private void fill(TableDescriptor changed, int id) {
+    ColumnDescriptor column = changed.columnById(id);
+    BoundExpression value = value(changed, column);
+    RowPlan plan = schema.rowsOf(table);
+    boolean generated = column.generated() == Generated.STORED;
+    if (value != null && !generated) {
+      plan.value(id, value, false);
+    }
+    boolean varies = generated || (value != null && Volatile.is(value));
+    Object constant = value == null || varies ? null : CompiledExpression.value(value, context());
+    // A value that the domain refuses is no error without rows: the first that is written tells.
+    if (varies || !new DomainMaker(schema).allows(column.sqlType(), constant)) {
+      plan.rewrite();
+      schema.put(changed);
+    } else {
+      String missing = constant == null ? null : Texts.write(column.sqlType(), constant);
+      schema.put(changed.changing(id, known -> known.withMissing(missing)));
+    }
+  }
+
+  private EvaluationContext context() {
+    return Executor.contextWithoutTables(schema.session());
+  }
+
+  /// Returns what the rows that are there get, over their columns; null for NULL.
+  private @Nullable BoundExpression value(TableDescriptor changed, ColumnDescriptor column) {
+    String text = column.defaultOrDomains();
+    RelationDescriptor relation = changed.relation(schema.snapshot().schemaName(table.schema()));
+    return text == null
+        ? null
+        : RowExpressions.over(schema.view(), schema.session(), relation)
+            .assigned(Texts.parse(text), column.name(), column.sqlType(), column.modifier());
+  }
+}

@@ -1,0 +1,233 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.SessionRights;
+import io.halcyon.sql.role.Owners;
+import io.halcyon.sql.type.Collation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/// The statements about databases (docs/adr/0071).
+record DatabaseMaker(Schema schema) {
+  /// Sessions that are ending get five seconds, as in PostgreSQL.
+  private static final int LOOKS = 50;
+
+  private static final double PAUSE_SECONDS = 0.1;
+
+  /// @param implicit whether the statement is not in a block
+  String create(ObjectStatement.CreateDatabase create, boolean implicit) {
+    requireNoBlock("CREATE DATABASE", implicit);
+    requireMaking("create database");
+    requireFree(create.name());
+    DatabaseOptions options = new DatabaseOptions(schema, create.options());
+    RoleDescriptor owner =
+        Owners.own(schema.snapshot(), schema.session(), options.owner(create.at()));
+    int id = schema.transaction().ids().take(2);
+    SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
+    edit().put(options.applyTo(DatabaseDescriptor.of(id, create.name()), true));
+    edit().put(first);
+    edit().put(schema.snapshot().everybody().with(first.id(), Set.of(Privilege.USAGE)));
+    Owners.transfer(edit(), Set.of(id, first.id()), owner);
+    return "CREATE DATABASE";
+  }
+
+  String alter(ObjectStatement.AlterDatabase alter) {
+    DatabaseDescriptor database =
+        new DatabaseOptions(schema, alter.options()).applyTo(owned(alter.name()), false);
+    if (!database.allowsConnections() && (isOpen(database) || isFirst(database))) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "cannot disallow connections for %s database"
+              .formatted(isOpen(database) ? "current" : "the first"));
+    }
+    edit().put(database);
+    return "ALTER DATABASE";
+  }
+
+  /// The first one may be renamed from within: there need not be another.
+  String rename(ObjectStatement.Rename rename) {
+    DatabaseDescriptor database = owned(rename.object());
+    requireMaking("rename database");
+    requireFree(rename.newName());
+    if (isOpen(database) && !isFirst(database)) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
+    }
+    awaitUnused(database, false);
+    edit().put(database.named(rename.newName()));
+    return "ALTER DATABASE";
+  }
+
+  /// Its schema `public` goes with it, as what `pg_database_owner` has does in PostgreSQL.
+  String give(ObjectStatement.SetOwner set) {
+    DatabaseDescriptor database = owned(set.object());
+    requireMaking("change owner of database");
+    CatalogSnapshot inside = schema.snapshot().in(database.id());
+    Set<Integer> given = new HashSet<>(Set.of(database.id()));
+    SchemaDescriptor first = inside.schema(SchemaDescriptor.PUBLIC_NAME);
+    if (first != null && inside.owner(first.id()).id() == inside.owner(database.id()).id()) {
+      given.add(first.id());
+    }
+    Owners.transfer(edit(), given, Owners.own(schema.snapshot(), schema.session(), set.owner()));
+    return "ALTER DATABASE";
+  }
+
+  String refreshCollation(ObjectRef object) {
+    DatabaseDescriptor database = owned(object);
+    Collation old = Objects.requireNonNullElse(database.collation(), Collation.DEFAULT);
+    new CollationMaker(schema).reportRefresh(old);
+    if (old.outdated()) {
+      edit().put(database.collated(old.refreshed()));
+    }
+    return "ALTER DATABASE";
+  }
+
+  String comment(ObjectStatement.Comment comment) {
+    edit().put(owned(comment.target()).commented(comment.text()));
+    return "COMMENT";
+  }
+
+  /// Whatever is in it goes, whoever owns that.
+  String drop(ObjectStatement.DropDatabase drop, boolean implicit) {
+    requireNoBlock("DROP DATABASE", implicit);
+    if (schema.snapshot().database(drop.name()) == null) {
+      schema.skipIf(drop.ifExists(), DatabaseDescriptor.missing(drop.name()));
+      return "DROP DATABASE";
+    }
+    DatabaseDescriptor database = owned(drop.name());
+    if (isOpen(database)) {
+      throw new SqlError(SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
+    }
+    if (isFirst(database)) {
+      throw SqlError.unsupported("dropping the default database")
+          .withHint("DROP SCHEMA … CASCADE empties it.");
+    }
+    awaitUnused(database, drop.force());
+    CatalogSnapshot inside = schema.snapshot().in(database.id());
+    List<Integer> gone = new ArrayList<>(List.of(database.id()));
+    for (Descriptor object : inside.all()) {
+      if (inside.databaseOf(object) == database.id()) {
+        gone.add(object.id());
+        if (object instanceof TableDescriptor table) {
+          StorageNumbers.drop(schema.transaction().storage(), table);
+        }
+      }
+    }
+    edit().removeAll(gone);
+    return "DROP DATABASE";
+  }
+
+  /// This guards against mistakes only. A session that comes afterwards is like any other that a
+  /// change of the schema meets: what it has not committed by then fails.
+  ///
+  /// @param force whether to end its sessions, and not to mind routers that do not answer
+  private void awaitUnused(DatabaseDescriptor database, boolean force) {
+    SessionServices services = schema.session().services();
+    for (int looks = 1; ; looks++) {
+      Sessions.Listing listing = services.sessions().list();
+      List<Sessions.Report> others =
+          listing.sessions().stream()
+              .filter(each ->
+                  each.peer().databaseId() == database.id()
+                      && each.processId() != services.processId())
+              .toList();
+      if (!force && !listing.silent().isEmpty()) {
+        throw inUse(database)
+            .withDetail(
+                "It may be in use: there is no response from %s."
+                    .formatted(String.join(", ", listing.silent())));
+      }
+      if (others.isEmpty()) {
+        return;
+      }
+      if (looks == LOOKS) {
+        throw inUse(database)
+            .withDetail(
+                others.size() == 1
+                    ? "There is 1 other session using the database."
+                    : "There are %d other sessions using the database.".formatted(others.size()));
+      }
+      if (force) {
+        terminate(others);
+      }
+      services.sleep(PAUSE_SECONDS);
+    }
+  }
+
+  private static SqlError inUse(DatabaseDescriptor database) {
+    return new SqlError(
+        SqlState.OBJECT_IN_USE,
+        "database \"%s\" is being accessed by other users".formatted(database.name()));
+  }
+
+  private void terminate(List<Sessions.Report> sessions) {
+    SessionRights rights = new SessionRights(schema.snapshot(), schema.session());
+    sessions.forEach(each -> rights.requireSignal(each.processId(), each.peer().user()));
+    for (Sessions.Report each : sessions) {
+      var _ =
+          schema
+              .session()
+              .services()
+              .sessions()
+              .signal(each.processId(), Sessions.Signal.TERMINATE);
+    }
+  }
+
+  private DatabaseDescriptor owned(ObjectRef object) {
+    return owned(((ObjectRef.Named) object).name().last());
+  }
+
+  private DatabaseDescriptor owned(String name) {
+    DatabaseDescriptor database = schema.snapshot().requireDatabase(name);
+    schema.authority().requireOwner(database.id());
+    return database;
+  }
+
+  private boolean isOpen(DatabaseDescriptor database) {
+    return database.id() == schema.snapshot().database().id();
+  }
+
+  private static boolean isFirst(DatabaseDescriptor database) {
+    return database.id() == DatabaseDescriptor.FIRST_ID;
+  }
+
+  private void requireMaking(String doing) {
+    if (!schema.authority().mayMakeDatabases()) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to " + doing);
+    }
+  }
+
+  private void requireFree(String name) {
+    if (schema.snapshot().database(name) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists".formatted(name));
+    }
+  }
+
+  private static void requireNoBlock(String statement, boolean implicit) {
+    if (!implicit) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION, statement + " cannot run inside a transaction block");
+    }
+  }
+
+  private CatalogEdit edit() {
+    return schema.transaction().edit();
+  }
+}

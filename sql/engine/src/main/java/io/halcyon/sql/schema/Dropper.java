@@ -1,0 +1,524 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Dependents;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PartitionTrees;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.Owners;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// `DROP` and `TRUNCATE`.
+final class Dropper {
+  private final Schema schema;
+
+  Dropper(Schema schema) {
+    this.schema = schema;
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    if (TypeEditor.edits(drop.kind())) {
+      return new TypeEditor(schema).drop(drop);
+    }
+    // A name that came again would mean what is next on the search path.
+    for (ObjectRef object :
+        drop.objects().stream()
+            .distinct()
+            .sorted(Comparator.comparingInt(each -> -depth(each)))
+            .toList()) {
+      if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
+        throw SqlError.unsupported("DROP " + drop.kind().words(), drop.at());
+      }
+      switch (drop.kind()) {
+        case SCHEMA -> schema(name, drop);
+        case INDEX -> index(name, drop);
+        case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> relation(name, drop);
+        default -> throw SqlError.unsupported("DROP " + drop.kind().words(), drop.at());
+      }
+    }
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Partitions are dropped before their parents, which would take them along.
+  private int depth(ObjectRef object) {
+    return object instanceof ObjectRef.Named(_, _, QualifiedName name)
+            && schema.view().find(name.parts()) instanceof TableDescriptor table
+        ? schema.snapshot().partitions().ancestors(table).size()
+        : 0;
+  }
+
+  /// `DROP OWNED`: relations first, then the types of their columns, then the schemas of both.
+  String dropOwned(RoleStatement.DropOwned drop) {
+    List<Descriptor> owned =
+        Owners.dispossess(schema.transaction(), schema.session(), drop.roles());
+    new PolicyMaker(schema).forget(drop.roles());
+    schema
+        .consequences()
+        .of(
+            user -> owned.forEach(each -> user.requireOwner(each.id())),
+            () -> removeOwned(owned, drop));
+    return "DROP OWNED";
+  }
+
+  private void removeOwned(List<Descriptor> owned, RoleStatement.DropOwned drop) {
+    removeAll(owned, drop.cascade(), drop.at());
+    for (Descriptor object : owned) {
+      if (object instanceof SchemaDescriptor place) {
+        remove(place, drop.cascade(), drop.at());
+      }
+    }
+  }
+
+  /// Removes the relations, functions and types among some objects, which may depend on each other.
+  private void removeAll(List<Descriptor> objects, boolean cascade, Position at) {
+    Set<Integer> together = new HashSet<>();
+    objects.forEach(object -> together.add(object.id()));
+    for (Descriptor object : objects) {
+      if (schema.snapshot().find(object.id()) instanceof Relation relation) {
+        remove(relation, cascade, together);
+      }
+    }
+    for (Descriptor object : objects) {
+      if (schema.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
+        new FunctionEditor(schema).remove(function, cascade);
+      }
+    }
+    // A domain is younger than what it is over.
+    for (Descriptor object :
+        objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
+      if (schema.snapshot().find(object.id()) instanceof OwnType type) {
+        new TypeEditor(schema).remove(type, cascade, at);
+      }
+    }
+    for (Descriptor object : objects) {
+      if (object instanceof CollationDescriptor collation) {
+        new CollationMaker(schema).remove(collation, cascade, at);
+      }
+    }
+  }
+
+  private void relation(QualifiedName name, ObjectStatement.Drop drop) {
+    String kind = drop.kind().words().toLowerCase(Locale.ROOT);
+    Relation found = schema.view().find(name.parts());
+    if (found == null) {
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "%s \"%s\" does not exist".formatted(kind, String.join(".", name.parts()))));
+      return;
+    }
+    if (found.statedAs() != drop.kind()) {
+      String other = found.statedAs().words();
+      throw new SqlError(
+              SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a %s".formatted(name.last(), kind))
+          .withHint("Use DROP %s to remove a %s.".formatted(other, other.toLowerCase(Locale.ROOT)));
+    }
+    Set<Integer> together = new HashSet<>();
+    for (ObjectRef object : drop.objects()) {
+      if (object instanceof ObjectRef.Named(_, _, QualifiedName other)) {
+        Relation also = schema.view().find(other.parts());
+        if (also != null) {
+          together.add(also.id());
+        }
+        if (also instanceof TableDescriptor table) {
+          schema
+              .snapshot()
+              .partitions()
+              .descendants(table)
+              .forEach(each -> together.add(each.id()));
+        }
+      }
+    }
+    schema
+        .consequences()
+        .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), together));
+  }
+
+  /// Removes a relation with what belongs to it.
+  ///
+  /// @param together relations that are removed in the same statement
+  void remove(Relation relation, boolean cascade, Set<Integer> together) {
+    if (!(relation instanceof TableDescriptor table)
+        || (!table.partitioned() && table.partition() == null)) {
+      removeOne(relation, cascade, together);
+      return;
+    }
+    PartitionTrees trees = schema.snapshot().partitions();
+    List<TableDescriptor> subtree = trees.subtree(table);
+    Set<Integer> all = new HashSet<>(together);
+    subtree.forEach(each -> all.add(each.id()));
+    List<String> dependents = new ArrayList<>();
+    for (TableDescriptor ancestor :
+        Lists.filter(trees.ancestors(table), each -> !all.contains(each.id()))) {
+      for (TableDescriptor child :
+          Lists.filter(
+              schema.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
+        referring(
+            child, key -> key.table() == ancestor.id(), table.described(), cascade, dependents);
+      }
+    }
+    requireNone(dependents, table.described());
+    subtree.reversed().forEach(each -> removeOne(each, cascade, all));
+  }
+
+  private void removeOne(Relation relation, boolean cascade, Set<Integer> together) {
+    List<String> dependents = cascade ? new ArrayList<>() : viewsOf(relation, together);
+    dependents.addAll(
+        new FunctionEditor(schema)
+            .removeWith(
+                relation.id(),
+                each -> each.relations().contains(relation.id()) && !together.contains(each.id()),
+                relation.described(),
+                cascade));
+    dependents.addAll(new PoliciesOf(schema).removeWith(relation, cascade, together));
+    for (Descriptor other : new Dependents(schema.snapshot()).of((Descriptor) relation)) {
+      switch (other) {
+        case Relation view
+            when cascade
+                && Dependencies.needs(view).contains(relation.id())
+                && !together.contains(view.id())
+                && schema.snapshot().find(view.id()) != null ->
+            cascadeTo(view, along(together, relation));
+        case TableDescriptor table
+            when table.id() != relation.id() && !together.contains(table.id()) ->
+            referring(
+                table,
+                key -> key.table() == relation.id(),
+                relation.described(),
+                cascade,
+                dependents);
+        default -> {
+          // Does not depend on relations.
+        }
+      }
+    }
+    if (relation instanceof SequenceDescriptor sequence) {
+      defaults(sequence, cascade, together, dependents);
+    }
+    requireNone(dependents, relation.described());
+    schema.transaction().edit().remove(relation.id());
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(relation.id())) {
+      remove(sequence, cascade, together);
+    }
+    if (relation instanceof TableDescriptor table) {
+      StorageNumbers.drop(schema.transaction().storage(), table);
+    }
+  }
+
+  /// Counts a view among those that go anyway: what reads it may be mentioned by it in turn.
+  private static Set<Integer> along(Set<Integer> together, Relation relation) {
+    if (relation.query() == null || together.contains(relation.id())) {
+      return together;
+    }
+    Set<Integer> all = new HashSet<>(together);
+    all.add(relation.id());
+    return all;
+  }
+
+  /// Removes a relation because what it reads goes.
+  void cascadeTo(Relation dependent, Set<Integer> together) {
+    schema.cascadesTo(dependent.described());
+    remove(dependent, true, together);
+  }
+
+  static void requireNone(List<String> dependents, String of) {
+    if (!dependents.isEmpty()) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because other objects depend on it".formatted(of))
+          .withDetail(String.join("\n", dependents))
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+  }
+
+  /// Removes the sequences of a column that is gone.
+  void removeSequences(int table, int column, boolean cascade) {
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table)) {
+      if (sequence.ownerColumn() == column) {
+        remove(sequence, cascade, Set.of());
+      }
+    }
+  }
+
+  /// Removes or names the defaults that take from a sequence; an identity's is never removed.
+  private void defaults(
+      SequenceDescriptor sequence,
+      boolean cascade,
+      Set<Integer> together,
+      List<String> dependents) {
+    for (Descriptor other : new Dependents(schema.snapshot()).of(sequence)) {
+      if (!(other instanceof TableDescriptor table) || together.contains(table.id())) {
+        continue;
+      }
+      for (ColumnDescriptor column : table.columns()) {
+        if (!Texts.takesFrom(column, sequence.id())) {
+          continue;
+        }
+        String what =
+            "default value for column %s of table %s".formatted(column.name(), table.name());
+        if (cascade && !column.identity()) {
+          schema.cascadesTo(what);
+          TableDescriptor now = schema.snapshot().table(table.id());
+          schema
+              .transaction()
+              .edit()
+              .put(
+                  now.changing(column.id(), known -> known.withDefault(null, known.generated()))
+                      .next());
+        } else {
+          dependents.add(what + " depends on sequence " + sequence.name());
+        }
+      }
+    }
+  }
+
+  /// Removes the foreign keys that need an index, because it goes.
+  ///
+  /// @param part the index or its constraint, in words
+  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  void removeKeysTo(TableDescriptor table, IndexDescriptor index, String part, boolean cascade) {
+    String needed = "index " + index.name();
+    requireNone(keysTo(table, key -> key.index() == index.number(), needed, cascade), part);
+  }
+
+  /// Removes the foreign keys that refer to a column, and the views, triggers and policies that
+  /// read it, because it goes.
+  ///
+  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  void removeUsesOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
+    String part = "column %s of table %s".formatted(column.name(), table.name());
+    List<String> dependents =
+        keysTo(table, key -> key.referenced().contains(column.id()), part, cascade);
+    dependents.addAll(new TriggerMaker(schema).removeWith(table, column, part, cascade));
+    dependents.addAll(
+        new PoliciesOf(schema)
+            .removeWith(schema.snapshot().table(table.id()), column, part, cascade));
+    for (Relation view : new ViewsOf(schema, table).reading(column)) {
+      if (!cascade) {
+        dependents.add(view.described() + " depends on " + part);
+        dependents.addAll(viewsOf(view, Set.of()));
+      } else if (schema.snapshot().find(view.id()) != null) {
+        cascadeTo(view, Set.of());
+      }
+    }
+    requireNone(dependents, part);
+  }
+
+  /// Removes some of the foreign keys that refer to a table if `cascade`, else names them.
+  private List<String> keysTo(
+      TableDescriptor table,
+      Predicate<ForeignKeyDescriptor> needing,
+      String needed,
+      boolean cascade) {
+    List<String> dependents = new ArrayList<>();
+    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
+      referring(
+          child,
+          key -> key.table() == table.id() && needing.test(key),
+          needed,
+          cascade,
+          dependents);
+    }
+    return dependents;
+  }
+
+  /// Returns what reads a view, and what reads that.
+  private List<String> viewsOf(Relation read, Set<Integer> together) {
+    List<String> found = new ArrayList<>();
+    for (Descriptor other : schema.snapshot().dependents(read.id())) {
+      if (other instanceof Relation view
+          && Dependencies.needs(view).contains(read.id())
+          && !together.contains(view.id())) {
+        found.add(view.described() + " depends on " + read.described());
+        found.addAll(viewsOf(view, along(together, read)));
+      }
+    }
+    return found;
+  }
+
+  private void referring(
+      TableDescriptor table,
+      Predicate<ForeignKeyDescriptor> needing,
+      String gone,
+      boolean cascade,
+      List<String> dependents) {
+    List<ForeignKeyDescriptor> kept = new ArrayList<>();
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      String what = "constraint %s on table %s".formatted(key.name(), table.name());
+      if (!needing.test(key)) {
+        kept.add(key);
+      } else if (cascade) {
+        schema.cascadesTo(what);
+      } else {
+        dependents.add(what + " depends on " + gone);
+      }
+    }
+    if (cascade && kept.size() < table.foreignKeys().size()) {
+      schema.transaction().edit().put(table.withForeignKeys(kept).next());
+    }
+  }
+
+  private void schema(QualifiedName name, ObjectStatement.Drop drop) {
+    SchemaDescriptor found = schema.snapshot().schema(name.last());
+    if (found == null) {
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last())));
+      return;
+    }
+    schema.consequences().ofChanging(found.id(), () -> remove(found, drop.cascade(), drop.at()));
+  }
+
+  private void remove(SchemaDescriptor found, boolean cascade, Position at) {
+    List<Descriptor> inside = schema.snapshot().inSchema(found.id());
+    if (!inside.isEmpty() && !cascade) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop schema %s because other objects depend on it".formatted(found.name()))
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    for (Descriptor object : inside) {
+      if (!(object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0)) {
+        schema.cascadesTo(
+            switch (object) {
+              case Relation relation -> relation.described();
+              case FunctionDescriptor function ->
+                  "function " + schema.snapshot().routines().described(function);
+              case CollationDescriptor _ -> "collation " + object.name();
+              default -> "type " + object.name();
+            });
+      }
+    }
+    removeAll(inside, true, at);
+    if (found.id() == SchemaDescriptor.PUBLIC.id()) {
+      schema.transaction().edit().put(schema.snapshot().database().withoutImpliedPublic());
+    }
+    schema.transaction().edit().remove(found.id());
+  }
+
+  private void index(QualifiedName name, ObjectStatement.Drop drop) {
+    TableDescriptor table = schema.view().tableOfIndex(name.parts());
+    if (table == null) {
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name.last())));
+      return;
+    }
+    IndexDescriptor index = java.util.Objects.requireNonNull(table.index(name.last()));
+    if (index.constraint() || index.primary()) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop index %s because constraint %s on table %s requires it"
+                  .formatted(index.name(), index.name(), table.name()))
+          .withHint(
+              "You can drop constraint %s on table %s instead."
+                  .formatted(index.name(), table.name()));
+    }
+    Runnable removal =
+        () -> {
+          removeKeysTo(table, index, "index " + index.name(), drop.cascade());
+          remove(schema.snapshot().table(table.id()), index);
+        };
+    schema.consequences().ofDropping(table.id(), table.schema(), removal);
+  }
+
+  /// Removes an index of a table.
+  void remove(TableDescriptor table, IndexDescriptor index) {
+    List<IndexDescriptor> kept = new ArrayList<>(table.indexes());
+    kept.remove(index);
+    schema.transaction().edit().put(table.withIndexes(kept, table.nextIndex()).next());
+    StorageNumbers.drop(schema.transaction().storage(), table, index);
+  }
+
+  /// Empties tables: they get new keys, and the rows under the old ones are removed later.
+  String truncate(DataStatement.Truncate truncate) {
+    Set<Integer> chosen = new HashSet<>();
+    List<TableDescriptor> tables = new ArrayList<>();
+    for (TableRef.Relation relation : truncate.tables()) {
+      TableDescriptor table = schema.table(relation.name());
+      if (relation.only() && table.partitioned()) {
+        throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot truncate only a partitioned table");
+      }
+      choose(table, chosen, tables);
+    }
+    for (int i = 0; i < tables.size(); i++) {
+      for (TableDescriptor child :
+          schema.snapshot().partitions().withAncestors(tables.get(i)).stream()
+              .flatMap(each -> schema.snapshot().referring(each.id()).stream())
+              .toList()) {
+        if (chosen.contains(child.id())) {
+          continue;
+        }
+        if (!truncate.cascade()) {
+          throw new SqlError(
+                  SqlState.FEATURE_NOT_SUPPORTED,
+                  "cannot truncate a table referenced in a foreign key constraint")
+              .withDetail(
+                  "Table \"%s\" references \"%s\".".formatted(child.name(), tables.get(i).name()))
+              .withHint(
+                  "Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE."
+                      .formatted(child.name()));
+        }
+        schema.remark("truncate cascades to table \"%s\"".formatted(child.name()));
+        choose(child, chosen, tables);
+      }
+    }
+    // The privilege on a partitioned table covers its partitions.
+    Lists.filter(tables, table -> !chosen.contains(table.parent()))
+        .forEach(table -> schema.authority().requireOn(Privilege.TRUNCATE, table.id()));
+    tables.forEach(schema.transaction().changes().triggered()::truncating);
+    for (TableDescriptor table : tables) {
+      if (truncate.restartIdentity()) {
+        restartSequences(table);
+      }
+      schema
+          .consequences()
+          .of(
+              _ -> {},
+              () -> schema.transaction().edit().put(table.stored(schema.newNumber(table)).next()));
+      StorageNumbers.drop(schema.transaction().storage(), table);
+    }
+    return "TRUNCATE TABLE";
+  }
+
+  private void choose(TableDescriptor table, Set<Integer> chosen, List<TableDescriptor> tables) {
+    tables.addAll(
+        Lists.filter(schema.snapshot().partitions().subtree(table), each -> chosen.add(each.id())));
+  }
+
+  private void restartSequences(TableDescriptor table) {
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table.id())) {
+      schema.transaction().edit().put(new SequenceMaker(schema).restarted(sequence, null));
+    }
+  }
+}

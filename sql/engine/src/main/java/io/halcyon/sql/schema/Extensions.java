@@ -1,0 +1,123 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.system.InstalledExtensions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The statements about extensions, which migrations and dumps begin with. There is nothing to
+/// install or remove (see {@link Extension}); a schema only notes those that were asked for, so
+/// that dumps have them.
+record Extensions(Schema schema) {
+  String create(ObjectStatement.CreateExtension create) {
+    Extension extension = Extension.named(create.name()).orElseThrow(() -> missing(create.name()));
+    String place = null;
+    for (Option option : create.options()) {
+      String value =
+          switch (option.value()) {
+            case Option.Word(String word) -> word;
+            case Option.Text(String text) -> text;
+            case null, default -> "";
+          };
+      if (option.name().equals("schema") && !schema.view().hasSchema(value)) {
+        throw new SqlError(
+            SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(value));
+      }
+      place = option.name().equals("schema") ? value : place;
+      if (option.name().equals("version") && !value.equals(extension.version())) {
+        throw new SqlError(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "extension \"%s\" has no version \"%s\"".formatted(create.name(), value))
+            .withHint("Version %s is built in.".formatted(extension.version()));
+      }
+    }
+    SchemaDescriptor into = place == null ? firstOnPath() : schema.snapshot().schema(place);
+    if (into != null && mayNote(extension, into)) {
+      List<String> all = new ArrayList<>(into.extensions());
+      all.add(extension.sqlName());
+      schema.transaction().edit().put(into.withExtensions(all));
+    } else {
+      remark(extension, "skipping");
+    }
+    return "CREATE EXTENSION";
+  }
+
+  private @Nullable SchemaDescriptor firstOnPath() {
+    for (String name : schema.view().searchPath()) {
+      SchemaDescriptor found = schema.snapshot().schema(name);
+      if (found != null && !SchemaDescriptor.isTemporary(found)) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private boolean mayNote(Extension extension, SchemaDescriptor into) {
+    return extension != Extension.PLPGSQL
+        && !SchemaDescriptor.isTemporary(into)
+        && CatalogLevel.hasExtensions(schema.storage())
+        && InstalledExtensions.notedIn(extension, schema.snapshot()) == null
+        && Authority.of(schema.snapshot(), schema.session()).may(Privilege.CREATE, into.id());
+  }
+
+  private void forget(Extension extension) {
+    SchemaDescriptor place = InstalledExtensions.notedIn(extension, schema.snapshot());
+    if (place != null && Authority.of(schema.snapshot(), schema.session()).owns(place.id())) {
+      List<String> others =
+          Lists.filter(place.extensions(), name -> !name.equals(extension.sqlName()));
+      schema.transaction().edit().put(place.withExtensions(others));
+    } else {
+      remark(extension, "and stays");
+    }
+  }
+
+  private static SqlError missing(String name) {
+    return new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED, "extension \"%s\" is not available".formatted(name))
+        .withHint(
+            Arrays.stream(Extension.values())
+                .map(Extension::sqlName)
+                .collect(Collectors.joining(", ", "These are built in: ", ".")));
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    for (ObjectRef object : drop.objects()) {
+      Extension.named(name(object))
+          .ifPresentOrElse(this::forget, () -> schema.skipIf(drop.ifExists(), unknown(object)));
+    }
+    return "DROP EXTENSION";
+  }
+
+  String comment(ObjectStatement.Comment comment) {
+    ObjectRef target = comment.target();
+    remark(
+        Extension.named(name(target)).orElseThrow(() -> unknown(target)), "and keeps its comment");
+    return "COMMENT";
+  }
+
+  private static String name(ObjectRef object) {
+    return ((ObjectRef.Named) object).name().last();
+  }
+
+  private static SqlError unknown(ObjectRef object) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT, "extension \"%s\" does not exist".formatted(name(object)));
+  }
+
+  private void remark(Extension extension, String consequence) {
+    schema.remark("extension \"%s\" is built in, %s".formatted(extension.sqlName(), consequence));
+  }
+}

@@ -1,0 +1,139 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Language;
+import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.procedural.Bodies;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// What a function must be like to be made, or to take the place of another.
+record FunctionChecks(Schema schema) {
+  /// Only the grammar of the body is checked, and not even that while a dump is restored.
+  void check(FunctionDescriptor function) {
+    if (function.result() == Types.TRIGGER.oid() && function.language() == Language.SQL) {
+      throw invalid("SQL functions cannot return type trigger");
+    }
+    if (function.result() == Types.TRIGGER.oid() && !function.parameters().isEmpty()) {
+      throw invalid("trigger functions cannot have declared arguments");
+    }
+    if (function.language() == Language.SQL
+        && function.argumentTypes().contains(Types.RECORD.oid())) {
+      throw invalid("SQL functions cannot have arguments of type record");
+    }
+    requireDetermined(function, function.result());
+    function.parameters().forEach(each -> requireDetermined(function, each.type()));
+    Set<String> names = new HashSet<>();
+    for (Parameter each : function.parameters()) {
+      boolean apart = function.language() == Language.SQL && !each.mode().takes();
+      if (!each.name().isEmpty() && !names.add((apart ? "out " : "in ") + each.name())) {
+        throw invalid("parameter name \"%s\" used more than once".formatted(each.name()));
+      }
+    }
+    try {
+      Step.Block block = Bodies.block(function);
+      if (block != null) {
+        BlockGrammar.check(block);
+      } else {
+        requireResult(function, Scripts.parse(function.body()).statements());
+      }
+    } catch (SqlError e) {
+      if (!"off".equals(schema.session().services().setting("check_function_bodies"))) {
+        throw e.nowhere();
+      }
+      schema.remark(
+          "function \"%s\" will fail when it is called: %s"
+              .formatted(function.name(), e.message()));
+    }
+  }
+
+  /// The arguments of a call must tell what a polymorphic type stands for.
+  private void requireDetermined(FunctionDescriptor function, int oid) {
+    SqlType type = schema.snapshot().type(oid);
+    if (Polymorphism.isPolymorphic(type)
+        && !Lists.any(
+            function.argumentTypes(),
+            each -> Polymorphism.determines(schema.snapshot().type(each), type))) {
+      String inputs =
+          Polymorphism.isRange(type)
+              ? "anyrange or anymultirange"
+              : Polymorphism.determines(Types.ANYELEMENT, type)
+                  ? "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
+                  : "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange";
+      throw invalid("cannot determine result data type")
+          .withDetail(
+              "A result of type %s requires at least one input of type %s."
+                  .formatted(type, inputs));
+    }
+  }
+
+  private static void requireResult(FunctionDescriptor function, List<Statement> statements) {
+    boolean mayGive =
+        !statements.isEmpty()
+            && (statements.getLast() instanceof Query
+                || statements.getLast() instanceof DataStatement);
+    if (!mayGive && function.result() != Types.VOID.oid()) {
+      throw invalid("return type mismatch in function")
+          .withDetail(
+              "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+    }
+  }
+
+  /// Those who call it have gone by its signature.
+  static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
+    if (!old.kind().equals(made.kind())) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
+          .withDetail(
+              "\"%s\" is %s."
+                  .formatted(
+                      old.name(),
+                      old.aggregate() == null ? "a " + old.kind() : "an aggregate function"));
+    }
+    if (old.result() != made.result()
+        || old.rowsOf() != made.rowsOf()
+        || old.returnsSet() != made.returnsSet()
+        || (old.result() == Types.RECORD.oid() && !outputs(old).equals(outputs(made)))) {
+      throw mustDrop(old, "cannot change return type of existing function");
+    }
+    List<Parameter> before = Lists.filter(old.parameters(), each -> each.mode().takes());
+    List<Parameter> now = Lists.filter(made.parameters(), each -> each.mode().takes());
+    for (int i = 0; i < before.size(); i++) {
+      String name = before.get(i).name();
+      if (!name.isEmpty() && !name.equals(now.get(i).name())) {
+        throw mustDrop(old, "cannot change name of input parameter \"%s\"".formatted(name));
+      }
+      if (before.get(i).defaultText() != null && now.get(i).defaultText() == null) {
+        throw mustDrop(old, "cannot remove parameter defaults from existing function");
+      }
+    }
+  }
+
+  private static List<String> outputs(FunctionDescriptor function) {
+    return function.parameters().stream()
+        .filter(each -> each.mode().gives())
+        .map(each -> each.name() + " " + each.type())
+        .toList();
+  }
+
+  private static SqlError mustDrop(FunctionDescriptor old, String message) {
+    return invalid(message)
+        .withHint("Use DROP %s first.".formatted(old.kind().toUpperCase(Locale.ROOT)));
+  }
+
+  static SqlError invalid(String message) {
+    return new SqlError(SqlState.INVALID_FUNCTION_DEFINITION, message);
+  }
+}

@@ -1,0 +1,309 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.bind.RoutineLookup;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Dependents;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.table.TableLayout;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// `ALTER`, `DROP` and `COMMENT` of functions and procedures.
+record FunctionEditor(Schema schema) {
+  static boolean edits(ObjectKind kind) {
+    return kind == ObjectKind.FUNCTION
+        || kind == ObjectKind.PROCEDURE
+        || kind == ObjectKind.ROUTINE
+        || kind == ObjectKind.AGGREGATE;
+  }
+
+  /// Returns the function that a statement speaks of.
+  FunctionDescriptor find(ObjectRef object) {
+    return new RoutineLookup(schema.view()).find(object);
+  }
+
+  /// Puts a function in, new or changed. It must not take the calls that views and defaults make of
+  /// another of its name: they would hand it what its maker may not see.
+  void put(FunctionDescriptor function) {
+    List<FunctionDescriptor> others =
+        Lists.filter(
+            schema.snapshot().routines().named(function.schema(), function.name()),
+            each -> each.id() != function.id());
+    List<List<Descriptor>> before = Lists.map(others, this::callers);
+    boolean known =
+        schema.snapshot().routines().named(function.schema(), function.name()).size()
+            > others.size();
+    schema.transaction().edit().put(function);
+    schema.transaction().catalogChanged();
+    for (int i = 0; i < others.size(); i++) {
+      FunctionDescriptor other = others.get(i);
+      for (Descriptor caller : before.get(i)) {
+        Set<Integer> meant = bound(caller);
+        if (meant.contains(function.id()) || !meant.contains(other.id())) {
+          throw SqlError.unsupported(
+              "a function that \"%s\" would call in the place of %s"
+                  .formatted(caller.name(), schema.snapshot().routines().described(other)));
+        }
+      }
+    }
+    // They have meant a cast, or an extension's function, which is found in any schema.
+    List<Descriptor> taken = known ? List.of() : callers(function);
+    if (!taken.isEmpty()) {
+      throw SqlError.unsupported(
+          "a function that \"%s\" would call in the place of what is built in"
+              .formatted(taken.getFirst().name()));
+    }
+  }
+
+  /// Returns the views, tables and domains whose texts call a function.
+  private List<Descriptor> callers(FunctionDescriptor function) {
+    CatalogSnapshot catalog = schema.snapshot();
+    boolean only = catalog.routines().named(function.schema(), function.name()).size() == 1;
+    return new Dependents(catalog)
+        .of(function).stream()
+            .filter(each -> Dependencies.calls(each, function, catalog))
+            .filter(each -> only || bound(each).contains(function.id()))
+            .toList();
+  }
+
+  /// Returns the ids of the functions that an object's texts mean by now.
+  private Set<Integer> bound(Descriptor object) {
+    Soundness binder = new Soundness(schema);
+    return switch (object) {
+      case Relation view when view.query() != null ->
+          UserCalls.in(binder.bind(view, schema.snapshot()));
+      case TableDescriptor table -> {
+        TableLayout layout = Soundness.layout(table, schema.snapshot());
+        List<@Nullable BoundExpression> all = new ArrayList<>(layout.defaults());
+        all.addAll(layout.invariants());
+        table.triggers().forEach(trigger -> all.add(layout.conditionOf(trigger)));
+        Set<Integer> called = new HashSet<>(UserCalls.in(all));
+        for (BoundQuery condition : new PoliciesOf(schema).bind(table, schema.snapshot())) {
+          called.addAll(UserCalls.in(condition));
+        }
+        yield called;
+      }
+      default -> Set.of();
+    };
+  }
+
+  String alter(RoutineStatement.AlterFunction alter) {
+    FunctionDescriptor function = find(alter.routine());
+    if (function.aggregate() != null) {
+      throw isAggregate(function);
+    }
+    FunctionAttributes said =
+        new FunctionAttributes(schema, alter.attributes(), function, function.procedure());
+    schema
+        .transaction()
+        .edit()
+        .put(
+            function
+                .with(said.volatility, said.strict, said.settings, function.comment())
+                .secured(said.definer, function.restricted()));
+    return "ALTER " + alter.routine().kind().words();
+  }
+
+  private static SqlError isAggregate(FunctionDescriptor function) {
+    return new SqlError(
+        SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
+  }
+
+  String comment(ObjectStatement.Comment comment) {
+    FunctionDescriptor function = find(comment.target());
+    schema
+        .transaction()
+        .edit()
+        .put(
+            function.with(
+                function.volatility(), function.strict(), function.settings(), comment.text()));
+    return "COMMENT";
+  }
+
+  /// Gives it another name, or puts it into another schema; null for what stays.
+  String move(ObjectRef object, @Nullable SchemaDescriptor place, @Nullable String name) {
+    FunctionDescriptor old = find(object);
+    FunctionDescriptor moved =
+        old.named(place == null ? old.schema() : place.id(), name == null ? old.name() : name);
+    FunctionDescriptor there =
+        schema.snapshot().routines().find(moved.schema(), moved.name(), moved.argumentTypes());
+    if (there != null && (name != null || there.id() != old.id())) {
+      throw new SqlError(
+          SqlState.DUPLICATE_FUNCTION,
+          "function %s already exists in schema \"%s\""
+              .formatted(
+                  schema.snapshot().routines().described(there),
+                  schema.snapshot().schemaName(there.schema())));
+    }
+    List<Descriptor> callers = callers(old);
+    if (!callers.isEmpty() && !moved.equals(old)) {
+      throw SqlError.unsupported(
+          "renaming function \"%s\", which an expression of \"%s\" names,"
+              .formatted(old.name(), callers.getFirst().name()));
+    }
+    put(moved);
+    return "ALTER " + object.kind().words();
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    for (ObjectRef object : drop.objects()) {
+      RoutineLookup routines = new RoutineLookup(schema.view());
+      FunctionDescriptor found = routines.lookUp(object);
+      if (found == null) {
+        schema.skipIf(drop.ifExists(), routines.missing(object));
+      } else if (found.aggregate() != null && drop.kind() == ObjectKind.FUNCTION) {
+        throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate functions.");
+      } else {
+        schema
+            .consequences()
+            .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
+      }
+    }
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Removes those that return the rows of a relation, or have a type, because that goes; without
+  /// `cascade` it only names them.
+  ///
+  /// @param what goes, in words
+  List<String> removeWith(
+      int needed, Predicate<FunctionDescriptor> needing, String what, boolean cascade) {
+    List<String> dependents = new ArrayList<>();
+    for (Descriptor other : schema.snapshot().dependents(needed)) {
+      if (!(other instanceof FunctionDescriptor function && needing.test(function))) {
+        continue;
+      }
+      String described = "function " + schema.snapshot().routines().described(function);
+      if (!cascade) {
+        dependents.add(described + " depends on " + what);
+      } else if (schema.snapshot().find(function.id()) != null) {
+        schema.cascadesTo(described);
+        remove(function, true);
+      }
+    }
+    return dependents;
+  }
+
+  /// Removes a function.
+  ///
+  /// @param cascade whether the triggers, views, defaults, checks and indexes go, too, that call it
+  void remove(FunctionDescriptor function, boolean cascade) {
+    String what = "function " + schema.snapshot().routines().described(function);
+    List<Descriptor> callers = callers(function);
+    List<String> dependents = new ArrayList<>();
+    for (Descriptor object : new Dependents(schema.snapshot()).of(function)) {
+      boolean calls = callers.contains(object);
+      switch (schema.snapshot().find(object.id())) {
+        case Relation view when calls && view.query() != null && cascade ->
+            new Dropper(schema).cascadeTo(view, Set.of());
+        case Relation view when calls && view.query() != null -> dependents.add(view.described());
+        case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
+        case TableDescriptor table ->
+            dependents.addAll(removeUses(table, function, calls, cascade));
+        case FunctionDescriptor aggregate
+            when aggregate.supportFunctions().contains(function.id()) -> {
+          String described = "function " + schema.snapshot().routines().described(aggregate);
+          if (cascade) {
+            schema.cascadesTo(described);
+            remove(aggregate, true);
+          } else {
+            dependents.add(described);
+          }
+        }
+        case DomainDescriptor domain when calls -> dependents.add("type " + domain.name());
+        case null, default -> {}
+      }
+    }
+    Dropper.requireNone(Lists.map(dependents, each -> each + " depends on " + what), what);
+    schema.transaction().edit().remove(function.id());
+  }
+
+  /// Returns the triggers of a view that would have to be removed; none if `cascade` has done it.
+  private List<String> removeTriggers(
+      ViewDescriptor view, FunctionDescriptor function, boolean cascade) {
+    List<String> parts = new ArrayList<>();
+    ViewDescriptor left = view;
+    for (TriggerDescriptor trigger :
+        Lists.filter(view.triggers(), each -> each.function() == function.id())) {
+      parts.add("trigger %s on view %s".formatted(trigger.name(), view.name()));
+      left = left.replacing(trigger, null);
+    }
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    schema.transaction().edit().put(left);
+    return List.of();
+  }
+
+  /// Returns what would have to be removed of a table; nothing if `cascade` has done it.
+  private List<String> removeUses(
+      TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
+    CallsOf of = new CallsOf(schema, function, table);
+    Predicate<@Nullable String> calls = text -> inTexts && text != null && of.inExpression(text);
+    List<String> parts = new ArrayList<>();
+    TableDescriptor left = table;
+    for (TriggerDescriptor trigger : table.triggers()) {
+      if (trigger.function() == function.id() || (inTexts && of.inTrigger(trigger))) {
+        parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
+        left = left.replacing(trigger, null);
+      }
+    }
+    for (Policy policy : table.security().policies()) {
+      if (inTexts && Lists.any(policy.conditions(), of::inPolicy)) {
+        parts.add(policy.described(table));
+        left = left.secured(left.security().replacing(policy, null));
+      }
+    }
+    for (ColumnDescriptor column : table.columns()) {
+      // A generated column keeps it from going, unless its table goes too.
+      if (column.generated() != ColumnDescriptor.Generated.STORED
+          && calls.test(column.defaultText())) {
+        parts.add("default value for column %s of table %s".formatted(column.name(), table.name()));
+        left = left.changing(column.id(), known -> known.withDefault(null, known.generated()));
+      }
+    }
+    for (CheckDescriptor check :
+        Lists.filter(table.checks(), each -> calls.test(each.condition()))) {
+      parts.add("constraint %s on table %s".formatted(check.name(), table.name()));
+      left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
+    }
+    List<IndexDescriptor> indexes =
+        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), calls));
+    indexes.forEach(index -> parts.add("index " + index.name()));
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    schema.transaction().edit().put(left.next());
+    indexes.forEach(
+        index -> new Dropper(schema).remove(schema.snapshot().table(table.id()), index));
+    return List.of();
+  }
+}

@@ -1,0 +1,51 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Set;
+
+/// Tells whether an expression always gives the same for the same row. Stateless.
+final class Immutable {
+  /// Functions that cast their arguments to text, and so are as stable as these casts.
+  private static final Set<String> OF_TEXTS =
+      Set.of(
+          "textanycat(text, anynonarray)",
+          "anytextcat(anynonarray, text)",
+          "quote_literal(anyelement)",
+          "quote_nullable(anyelement)");
+
+  private Immutable() {}
+
+  static boolean is(BoundExpression expression) {
+    boolean itself =
+        switch (expression) {
+          case BoundExpression.ContextValue _, BoundExpression.Subquery _ -> false;
+          case BoundExpression.TextConversion conversion ->
+              isWrittenAlike(conversion.operand().type()) && isReadAlike(conversion.type());
+          case BoundExpression.ElementConversion conversion -> is(conversion.element());
+          case BoundExpression.Call call when OF_TEXTS.contains(call.function().implementation()) ->
+              call.arguments().stream().allMatch(argument -> isWrittenAlike(argument.type()));
+          default ->
+              BoundTrees.functions(expression).stream()
+                  .allMatch(function -> function.volatility() == Function.Volatility.IMMUTABLE);
+        };
+    return itself && BoundTrees.allChildren(expression, Immutable::is);
+  }
+
+  private static boolean isWrittenAlike(SqlType type) {
+    return isReadAlike(type) || type.equals(Types.TIME) || type.equals(Types.TIMETZ);
+  }
+
+  /// The texts of dates, times and intervals depend on the session, those of enums and of names of
+  /// objects on the catalog. Arrays, rows and ranges count as if they had such parts.
+  private static boolean isReadAlike(SqlType type) {
+    return "DTE".indexOf(type.category()) < 0
+        && !type.isArray()
+        && !type.isRow()
+        && !type.isRanges()
+        && !Types.namesObjects(type);
+  }
+}

@@ -1,0 +1,77 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.Authority;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// `ALTER INDEX` with statistics targets and storage parameters. Like {@link StorageHints}, they
+/// are validated and have no effect.
+record IndexHints(Schema schema) {
+  /// Runs a statement if it gives an existing index nothing but hints; returns whether it does.
+  boolean accept(TableStatement.AlterTable alter) {
+    List<String> name = alter.name().parts();
+    boolean mayBeIndex =
+        alter.kind() == ObjectKind.INDEX
+            || (alter.kind() == ObjectKind.TABLE && schema.view().find(name) == null);
+    if (!mayBeIndex || !alter.actions().stream().allMatch(IndexHints::isHint)) {
+      return false;
+    }
+    TableDescriptor table = schema.view().tableOfIndex(name);
+    if (table == null) {
+      if (!alter.ifExists() && schema.view().relation(name) == null) {
+        throw Schema.missing(alter.name());
+      }
+      return false;
+    }
+    Authority.of(schema.snapshot(), schema.session()).requireOwner(table.id());
+    IndexDescriptor index = Objects.requireNonNull(table.index(name.getLast()));
+    for (AlterAction action : alter.actions()) {
+      if (action instanceof AlterAction.NumberedStatistics statistics) {
+        statistics(table, index, statistics);
+      } else if (action instanceof AlterAction.Options options) {
+        IndexMethod method = index.inverted() ? IndexMethod.GIN : IndexMethod.BTREE;
+        new StorageHints(schema).take(options.options(), method.idleParameters()::contains);
+      }
+    }
+    return true;
+  }
+
+  private static boolean isHint(AlterAction action) {
+    return action instanceof AlterAction.NumberedStatistics
+        || action instanceof AlterAction.Options;
+  }
+
+  private void statistics(
+      TableDescriptor table, IndexDescriptor index, AlterAction.NumberedStatistics action) {
+    if (action.target() < -1) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "statistics target %d is too low".formatted(action.target()));
+    }
+    List<Integer> columns = new ArrayList<>(index.writtenColumns());
+    columns.addAll(index.include());
+    if (action.column() < 1 || action.column() > columns.size()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_COLUMN,
+          "column number %d of relation \"%s\" does not exist"
+              .formatted(action.column(), index.name()));
+    }
+    int column = columns.get(action.column() - 1);
+    if (column != 0) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot alter statistics on non-expression column \"%s\" of index \"%s\""
+                  .formatted(table.columnById(column).name(), index.name()))
+          .withHint("Alter statistics on table column instead.");
+    }
+    schema.remark("SET STATISTICS has no effect");
+  }
+}

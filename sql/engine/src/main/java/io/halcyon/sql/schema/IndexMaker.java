@@ -1,0 +1,296 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.SortItem;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.ColumnNames;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.encoding.KeyTypes;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `CREATE INDEX`: the index as the catalog has it. Its entries are a {@link
+/// io.halcyon.sql.table.RowWork}.
+final class IndexMaker {
+  private final Schema schema;
+
+  IndexMaker(Schema schema) {
+    this.schema = schema;
+  }
+
+  /// @param implicit whether the statement is a transaction of its own
+  String create(TableStatement.CreateIndex create, boolean implicit) {
+    if (create.concurrently() && !implicit) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
+    }
+    if (create.concurrently() && schema.stored(create.table().name()).partitioned()) {
+      throw SqlError.unsupported("CREATE INDEX CONCURRENTLY on a partitioned table")
+          .withHint(
+              "Create it ON ONLY the table, then index each partition and attach those indexes.");
+    }
+    var _ = schema.rowsOf(schema.stored(create.table().name()));
+    return add(create);
+  }
+
+  /// Puts an index into the catalog, without entries.
+  String add(TableStatement.CreateIndex create) {
+    IndexMethod method = IndexMethod.of(create, schema);
+    TableDescriptor table = schema.stored(create.table().name());
+    IndexDescriptor index = described(create, method, table);
+    if (schema.snapshot().taken(table.schema(), index.name())) {
+      schema.skipIf(create.ifNotExists(), Schema.taken(index.name()));
+      return "CREATE INDEX";
+    }
+    List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
+    indexes.add(index);
+    TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1);
+    schema.put(changed);
+    return "CREATE INDEX";
+  }
+
+  /// `REINDEX`: the rows are an index too, so the whole table is written anew. Only a vector index
+  /// is rebuilt by itself.
+  String rebuild(MaintenanceStatement.Reindex reindex) {
+    if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
+      throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
+    }
+    TableDescriptor table = ReadTables.subject(reindex, schema.view());
+    if (table == null
+        && schema.view().find(reindex.name().parts()) == null
+        && schema.view().tableOfIndex(reindex.name().parts()) == null) {
+      throw Schema.missing(reindex.name());
+    }
+    if (table == null) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "\"%s\" is not %s"
+              .formatted(
+                  reindex.name().last(),
+                  reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
+    }
+    schema
+        .snapshot()
+        .partitions()
+        .descendants(table)
+        .forEach(each -> schema.rowsOf(each).rewrite());
+    RowPlan plan = schema.rowsOf(table);
+    table.indexes().stream()
+        .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
+        .findAny()
+        .ifPresentOrElse(index -> renumber(table, index), plan::rewrite);
+    return "REINDEX";
+  }
+
+  private void renumber(TableDescriptor table, IndexDescriptor index) {
+    List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
+    indexes.remove(index);
+    indexes.add(index.renumbered(table.nextIndex()));
+    schema.put(table.withIndexes(indexes, table.nextIndex() + 1));
+    StorageNumbers.drop(schema.transaction().storage(), table, index);
+  }
+
+  /// Returns what an element adds to the name of an index.
+  static String nameOf(IndexElement element) {
+    String name = ColumnNames.of(element.expression());
+    return name.equals("?column?") ? "expr" : name;
+  }
+
+  /// Returns the next index of a table.
+  IndexDescriptor described(
+      TableStatement.CreateIndex create, IndexMethod method, TableDescriptor table) {
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
+    RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), relation);
+    List<IndexDescriptor.Part> parts = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (IndexElement element : create.elements()) {
+      parts.add(method.classed(collatedPart(element, table, expressions), element, table));
+      names.add(nameOf(element));
+    }
+    VectorIndexOptions.Method ofVectors = method.ofVectors();
+    if (ofVectors != null) {
+      parts.replaceAll(
+          part -> new VectorIndexDefinition(create, ofVectors).part(part, table, expressions));
+    }
+    List<Integer> include = new ArrayList<>();
+    for (String name : create.parameters().include()) {
+      ColumnDescriptor column = table.column(name);
+      if (column == null) {
+        throw new SqlError(
+            SqlState.UNDEFINED_COLUMN, "column \"%s\" does not exist".formatted(name));
+      }
+      include.add(column.id());
+      names.add(name);
+    }
+    Expression where = create.where();
+    String predicate =
+        where == null ? null : kept(where, expressions.condition(where), "predicate", where.at());
+    String given = create.name();
+    IndexDescriptor index =
+        placed(
+            table,
+            new IndexDescriptor(
+                schema.newId(),
+                table.nextIndex(),
+                given == null
+                    ? Names.relation(
+                        schema.snapshot(), table.schema(), List.of(), table.name(), names, "idx")
+                    : given,
+                create.unique(),
+                false,
+                create.nullsNotDistinct(),
+                parts,
+                include,
+                predicate,
+                0,
+                1,
+                IndexDescriptor.State.PUBLIC,
+                null,
+                0,
+                false,
+                false,
+                List.of(),
+                // An inverted index is local in any case.
+                LocalOption.of(create) && method == IndexMethod.BTREE));
+    requireKeyTypes(table, index);
+    return index;
+  }
+
+  private IndexDescriptor.Part collatedPart(
+      IndexElement element, TableDescriptor table, RowExpressions expressions) {
+    IndexDescriptor.Part part = part(element, table, expressions);
+    SqlType type = expressions.bind(element.collated()).type();
+    String operators = element.operatorClass() == null ? "" : element.operatorClass().last();
+    if (operators.endsWith("_pattern_ops") && type.hasLinguisticOrder()) {
+      if (type.isNondeterministic()) {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "nondeterministic collations are not supported for operator class \"%s\""
+                .formatted(operators));
+      }
+      type = type.collated(Collation.C.withExplicit(true));
+    }
+    return new StoredCollations(schema).ofPart(part, type, table);
+  }
+
+  private IndexDescriptor.Part part(
+      IndexElement element, TableDescriptor table, RowExpressions expressions) {
+    Expression key =
+        element.expression() instanceof Expression.Collate collate
+            ? collate.operand()
+            : element.expression();
+    boolean descending = element.direction() == SortItem.Direction.DESC;
+    boolean nullsFirst =
+        switch (element.nulls()) {
+          case FIRST -> true;
+          case LAST -> false;
+          case DEFAULT -> descending;
+        };
+    if (key instanceof Expression.ColumnRef reference && reference.parts().size() == 1) {
+      ColumnDescriptor column = table.column(reference.parts().getFirst());
+      if (column == null) {
+        throw new SqlError(
+            SqlState.UNDEFINED_COLUMN,
+            "column \"%s\" does not exist".formatted(reference.parts().getFirst()),
+            element.at());
+      }
+      return new IndexDescriptor.Part(column.id(), null, 0, descending, nullsFirst);
+    }
+    BoundExpression bound = expressions.bind(key);
+    String text = kept(key, bound, "expression", element.at());
+    return new IndexDescriptor.Part(0, text, bound.type().oid(), descending, nullsFirst);
+  }
+
+  /// Returns the text of an expression, which must give the same whenever an entry is looked for.
+  private String kept(Expression written, BoundExpression bound, String what, Position at) {
+    if (!Immutable.is(bound)) {
+      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what));
+    }
+    return Texts.of(written, bound, schema.view());
+  }
+
+  /// @param what `expression` or `predicate`
+  static String notImmutable(String what) {
+    return "functions in index %s must be marked IMMUTABLE".formatted(what);
+  }
+
+  static void requireKeyTypes(TableDescriptor table, IndexDescriptor index) {
+    for (IndexDescriptor.Part part : index.parts()) {
+      SqlType type = part.typeIn(table);
+      OperatorClass terms = part.terms();
+      if (terms != null && !terms.accepts(type)) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "operator class \"%s\" does not accept data type %s".formatted(terms.sqlName(), type));
+      }
+      if (part.vector() != null && part.column() != 0) {
+        VectorIndexDefinition.requireDimensions(table.columnById(part.column()).modifier());
+      }
+      if (part.exclusion() != null && part.operator().isOfRanges() && !type.isRanges()) {
+        throw new SqlError(
+            SqlState.UNDEFINED_FUNCTION,
+            "operator does not exist: %s %s %s".formatted(type, part.operator().symbol(), type));
+      }
+      if (terms == null || !(type.equals(Types.JSONB) || type.equals(Types.TSVECTOR))) {
+        KeyTypes.require(type);
+      }
+    }
+  }
+
+  /// Returns an index with its place on shards: with its rows, if its keys contain, one after the
+  /// other, the columns by which these are distributed, as those of inverted and local indexes do;
+  /// else by the first part of its keys, as is that of any exclusion constraint.
+  static IndexDescriptor placed(TableDescriptor table, IndexDescriptor index) {
+    IndexDescriptor primary = table.primary();
+    int count = primary.partCount();
+    List<IndexDescriptor.Part> wanted =
+        primary.parts().subList(primary.partFrom(), primary.partFrom() + count);
+    int from = index.inverted() ? 1 + primary.partFrom() : index.local() ? index.parts().size() : 0;
+    int length = index.inverted() || index.local() ? count : 1;
+    for (int at = 0;
+        !index.inverted() && !index.excludes() && at + count <= index.parts().size();
+        at++) {
+      if (index.parts().subList(at, at + count).equals(wanted)) {
+        from = at;
+        length = count;
+        break;
+      }
+    }
+    return new IndexDescriptor(
+        index.id(),
+        index.number(),
+        index.name(),
+        index.unique(),
+        index.constraint(),
+        index.nullsNotDistinct(),
+        index.parts(),
+        index.include(),
+        index.predicate(),
+        from,
+        length,
+        index.state(),
+        index.comment(),
+        index.storage(),
+        index.deferrable(),
+        index.initiallyDeferred(),
+        List.of(),
+        index.local());
+  }
+}

@@ -1,0 +1,167 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a table its primary key, takes it away, or makes a key of an index.
+///
+/// Rows are stored by their primary key, or by a hidden one. So each change of it writes them anew,
+/// with all indexes; the old ones are purged behind.
+final class KeyChanger {
+  private final Schema schema;
+
+  KeyChanger(Schema schema) {
+    this.schema = schema;
+  }
+
+  /// `ADD PRIMARY KEY`.
+  void add(TableDescriptor table, Constraint constraint, List<String> distributeBy) {
+    Constraint.Key key = (Constraint.Key) constraint.body();
+    requireNoKey(table, constraint);
+    key.columns().forEach(name -> TableAlterer.required(table, name));
+    List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+    columns.remove(table.ordinal(table.primary().columns().getFirst()));
+    schema.put(
+        keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint), distributeBy));
+    schema.rowsOf(table).rewrite();
+  }
+
+  private static void requireNoKey(TableDescriptor table, Constraint constraint) {
+    if (table.hasPrimaryKey()) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "multiple primary keys for table \"%s\" are not allowed".formatted(table.name()),
+          constraint.at());
+    }
+  }
+
+  /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
+  void drop(TableDescriptor table) {
+    // A statement writes the rows of one table anew, and a type's columns may be in several.
+    var _ = schema.rowsOf(table);
+    TableDescriptor made = keyed(table, List.of(), List.of());
+    schema.put(made);
+    int hidden = made.primary().columns().getFirst();
+    BoundExpression value =
+        schema.transaction().layout(table.id()).defaults().get(made.ordinal(hidden));
+    schema.rowsOf(table).value(hidden, Objects.requireNonNull(value), false);
+    schema.rowsOf(table).rewrite();
+  }
+
+  /// Returns a table that has another primary index.
+  ///
+  /// @param key its constraint; none for a hidden key
+  private TableDescriptor keyed(
+      TableDescriptor table, List<Constraint> key, List<String> distributeBy) {
+    List<IndexDescriptor> others = table.indexes().subList(1, table.indexes().size());
+    ConstraintMaker maker =
+        new ConstraintMaker(schema, table.withIndexes(others, table.nextIndex()));
+    maker.primaryKey(key, distributeBy);
+    TableDescriptor made = maker.table();
+    List<IndexDescriptor> placed = new ArrayList<>(List.of(made.primary()));
+    others.forEach(index -> placed.add(IndexMaker.placed(made, index)));
+    return made.withIndexes(placed, made.nextIndex());
+  }
+
+  /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.
+  void adopt(TableDescriptor table, Constraint constraint, Constraint.Key key) {
+    ConstraintMaker.requireImmediateIfPrimary(constraint, key);
+    IndexDescriptor index = fitForKey(table, String.valueOf(key.index()), constraint.at());
+    String name = constraint.name() == null ? index.name() : constraint.name();
+    if (!key.primary()) {
+      Constraint.Attributes said = constraint.attributes();
+      if (said.mayWait() && isReferredTo(table, index)) {
+        throw ConstraintMaker.referredDeferrable(table);
+      }
+      schema.put(
+          table.changingIndex(
+              index.number(),
+              known -> known.named(name).asConstraint(said.mayWait(), said.waits())));
+      return;
+    }
+    requireNoKey(table, constraint);
+    new Dropper(schema).remove(table, index);
+    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
+      schema.put(
+          child.withForeignKeys(
+              child.foreignKeys().stream()
+                  .map(each ->
+                      each.table() == table.id() && each.index() == index.number()
+                          ? each.onIndex(IndexDescriptor.PRIMARY)
+                          : each)
+                  .toList()));
+    }
+    schema.transaction().catalogChanged();
+    List<String> columns = index.columns().stream().map(id -> table.columnById(id).name()).toList();
+    Constraint.Key spelled = new Constraint.Key(true, false, columns, null, key.parameters());
+    add(
+        schema.snapshot().table(table.id()),
+        new Constraint(constraint.at(), name, spelled, constraint.attributes()),
+        List.of());
+  }
+
+  private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {
+    return schema.snapshot().referring(table.id()).stream()
+        .flatMap(child -> child.foreignKeys().stream())
+        .anyMatch(key -> key.table() == table.id() && key.index() == index.number());
+  }
+
+  private IndexDescriptor fitForKey(TableDescriptor table, String name, Position at) {
+    IndexDescriptor index = table.index(name);
+    if (index == null) {
+      String place = schema.snapshot().schemaName(table.schema());
+      throw schema.view().tableOfIndex(List.of(place, name)) == null
+          ? new SqlError(
+              SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name), at)
+          : new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "index \"%s\" does not belong to table \"%s\"".formatted(name, table.name()),
+              at);
+    }
+    if (index.constraint()) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "index \"%s\" is already associated with a constraint".formatted(name),
+          at);
+    }
+    String flaw = flaw(index);
+    if (flaw != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, flaw, at)
+          .withDetail("Cannot create a primary key or unique constraint using such an index.");
+    }
+    return index;
+  }
+
+  /// Returns why no constraint could have made an index; null if one could.
+  private static @Nullable String flaw(IndexDescriptor index) {
+    String name = "\"" + index.name() + "\"";
+    if (!index.unique()) {
+      return name + " is not a unique index";
+    }
+    if (index.columns().contains(0)) {
+      return "index " + name + " contains expressions";
+    }
+    if (index.predicate() != null) {
+      return name + " is a partial index";
+    }
+    for (int i = 0; i < index.parts().size(); i++) {
+      if (index.parts().get(i).order() != KeyOrder.ASC_NULLS_LAST
+          || index.parts().get(i).collation() != null) {
+        return "index %s column number %d does not have default sorting behavior"
+            .formatted(name, i + 1);
+      }
+    }
+    return null;
+  }
+}

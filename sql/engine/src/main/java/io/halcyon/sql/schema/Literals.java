@@ -1,0 +1,35 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What the binder has read the string literals of a text as. Serves one binding.
+final class Literals {
+  private final Map<Literal, List<BoundExpression.Constant>> meant = new HashMap<>();
+
+  private record Literal(int offset, String text) {}
+
+  void note(String written, BoundExpression.Constant value) {
+    meant
+        .computeIfAbsent(new Literal(value.at().offset(), written), _ -> new ArrayList<>())
+        .add(value);
+  }
+
+  /// Returns all readings of one: before `BETWEEN` or `IN` it may be read as several types.
+  List<BoundExpression.Constant> all(Position at, String written) {
+    return meant.getOrDefault(new Literal(at.offset(), written), List.of());
+  }
+
+  /// Returns the type of one; null unless it has just one.
+  @Nullable SqlType type(Position at, String written) {
+    List<SqlType> types =
+        all(at, written).stream().map(BoundExpression.Constant::type).distinct().toList();
+    return types.size() == 1 ? types.getFirst() : null;
+  }
+}

@@ -1,0 +1,264 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.role.Audit;
+import io.halcyon.sql.role.ChangeGuard;
+import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.statement.Outcome;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.DdlTransaction;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the rows of queries: `CREATE TABLE AS`, `CREATE` and `REFRESH MATERIALIZED VIEW`. A
+/// materialized view is a table with a query; each refresh stores its rows under new keys, to which
+/// the catalog leads when it commits, so that others read the old ones until then.
+public final class Materializer {
+  private final DdlTransaction transaction;
+  private final SessionContext session;
+  private final Loader loader;
+  private final Schema schema;
+
+  /// Writes all rows of a table.
+  public interface Loader {
+    /// Takes batches until there is none, and returns the number of rows.
+    long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext context);
+  }
+
+  public Materializer(
+      DdlTransaction transaction, SessionContext session, Storage storage, Loader loader) {
+    this.transaction = transaction;
+    this.session = session;
+    this.loader = loader;
+    this.schema = new Schema(transaction, session, storage);
+  }
+
+  /// Makes a table or a materialized view of a query.
+  ///
+  /// @param columns of the query
+  /// @param source opens its rows, if they are wanted
+  public Rows create(
+      TableStatement.CreateTableAs create,
+      List<OutputColumn> columns,
+      Supplier<BatchSource> source,
+      EvaluationContext context) {
+    String tag = create.materializedView() ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+    SchemaDescriptor place =
+        schema.placeTable(create.name(), create.persistence(), create.ifNotExists());
+    if (place == null) {
+      return Outcome.of(tag);
+    }
+    TableDescriptor table =
+        new TableMaker(schema)
+            .bare(
+                place,
+                create.name().last(),
+                stored(columns, create.columns()),
+                create.parameters());
+    if (create.materializedView()) {
+      table = table.materializing(view(create));
+    }
+    CatalogSnapshot before = transaction.snapshot();
+    transaction.edit().put(table);
+    ChangeGuard.settle(Authority.of(before, session), create, before, transaction.edit());
+    transaction.catalogChanged();
+    Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());
+    if (!create.withData()) {
+      return Outcome.of(tag);
+    }
+    return Outcome.of("SELECT " + fill(table, source, context));
+  }
+
+  private Materialized view(TableStatement.CreateTableAs create) {
+    Query query = (Query) create.source();
+    if (query.changesRows()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "materialized views must not use data-modifying statements in WITH");
+    }
+    ReadingGuard read = new ReadingGuard(schema.view(), session).withoutPolicies();
+    Literals literals = new Literals();
+    var _ = QueryBinder.bind(query, read, session, literals::note);
+    if (read.readsTemporary()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "materialized views must not use temporary tables or views");
+    }
+    return new Materialized(
+        ViewQuery.text(query, literals, read, schema),
+        read.relations(),
+        read.names(),
+        create.withData());
+  }
+
+  private List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {
+    List<String> names = Schema.names(columns, given);
+    List<ColumnDescriptor> stored = new ArrayList<>();
+    for (OutputColumn column : columns) {
+      SqlType single = column.type().isArray() ? Types.elementOf(column.type()) : column.type();
+      if (RowTypes.relation(single.oid()) != 0) {
+        throw SqlError.unsupported("a column of type " + column.type());
+      }
+      stored.add(
+          new ColumnDescriptor(
+              stored.size() + 1,
+              names.get(stored.size()),
+              new StoredCollations(schema)
+                  .derived(
+                      column.type().equals(Types.UNKNOWN) ? Types.TEXT : column.type(),
+                      names.get(stored.size())),
+              column.modifier(),
+              false,
+              null,
+              ColumnDescriptor.Generated.NO,
+              false,
+              null,
+              null));
+    }
+    return stored;
+  }
+
+  /// Returns the materialized view that a statement is to refresh.
+  public static TableDescriptor refreshed(CatalogView view, TableStatement.RefreshView refresh) {
+    TableDescriptor found =
+        view.find(refresh.name().parts()) instanceof TableDescriptor table ? table : null;
+    if (found == null && view.find(refresh.name().parts()) == null) {
+      throw Schema.missing(refresh.name());
+    }
+    if (found == null || found.materialized() == null) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "\"%s\" is not a materialized view".formatted(refresh.name().last()));
+    }
+    if (refresh.concurrently()) {
+      requireConcurrently(found, found.materialized(), refresh, view);
+    }
+    return found;
+  }
+
+  /// Readers never wait for a refresh: what `CONCURRENTLY` asks for is always so. It is refused
+  /// where PostgreSQL refuses it.
+  private static void requireConcurrently(
+      TableDescriptor table,
+      Materialized materialized,
+      TableStatement.RefreshView refresh,
+      CatalogView view) {
+    if (!materialized.populated()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "CONCURRENTLY cannot be used when the materialized view is not populated");
+    }
+    if (!refresh.withData()) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "CONCURRENTLY and WITH NO DATA options cannot be used together");
+    }
+    boolean unique =
+        table.indexes().stream()
+            .filter(index -> index.unique() && !index.primary() && index.predicate() == null)
+            .anyMatch(index -> index.parts().stream().allMatch(part -> part.column() != 0));
+    if (!unique) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot refresh materialized view \"%s.%s\" concurrently"
+                  .formatted(view.snapshot().schemaName(table.schema()), table.name()))
+          .withHint(
+              "Create a unique index with no WHERE clause on one or more columns of the"
+                  + " materialized view.");
+    }
+  }
+
+  /// Stores the rows of a materialized view anew.
+  ///
+  /// @param source opens the rows of its query, if they are wanted
+  public Rows refresh(
+      TableStatement.RefreshView refresh,
+      int id,
+      Supplier<BatchSource> source,
+      EvaluationContext context) {
+    TableDescriptor old = transaction.snapshot().table(id);
+    Materialized view = Objects.requireNonNull(old.materialized());
+    TableDescriptor table =
+        old.stored(schema.newId()).materializing(view.holding(refresh.withData())).next();
+    CatalogSnapshot before = transaction.snapshot();
+    transaction.edit().put(table);
+    StorageNumbers.drop(transaction.storage(), old);
+    ChangeGuard.settle(Authority.of(before, session), refresh, before, transaction.edit());
+    transaction.catalogChanged();
+    String tag = "REFRESH MATERIALIZED VIEW";
+    Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());
+    if (refresh.withData()) {
+      fill(table, source, context);
+    }
+    return Outcome.of(tag);
+  }
+
+  /// What a materialized view is like, its query decides.
+  ///
+  /// @throws SqlError 42809 if `ALTER TABLE` would change one
+  static void requireAlterable(TableDescriptor table, AlterAction action) {
+    if (table.materialized() == null) {
+      return;
+    }
+    String words =
+        switch (action) {
+          case AlterAction.AddColumn _ -> "ADD COLUMN";
+          case AlterAction.DropColumn _ -> "DROP COLUMN";
+          case AlterAction.SetDefault _ -> "ALTER COLUMN ... SET DEFAULT";
+          case AlterAction.SetType _ -> "ALTER COLUMN ... SET DATA TYPE";
+          case AlterAction.ColumnChange change -> "ALTER COLUMN ... " + change.action();
+          case AlterAction.AddConstraint _ -> "ADD CONSTRAINT";
+          case AlterAction.DropConstraint _ -> "DROP CONSTRAINT";
+          default -> throw SqlError.unsupported("this change of a materialized view");
+        };
+    throw new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "ALTER action %s cannot be performed on relation \"%s\"".formatted(words, table.name()))
+        .withDetail("This operation is not supported for materialized views.");
+  }
+
+  private long fill(
+      TableDescriptor table, Supplier<BatchSource> source, EvaluationContext context) {
+    int width = table.columns().size() - 1; // the last is the hidden key
+    transaction.changes().statement(context);
+    try (BatchSource rows = source.get()) {
+      return loader.load(table.id(), () -> withHiddenKeys(rows.next(), width), context);
+    }
+  }
+
+  private @Nullable Batch withHiddenKeys(@Nullable Batch batch, int width) {
+    if (batch == null) {
+      return null;
+    }
+    // In a view of an earlier version, `*` may stand for more columns by now.
+    List<Vector> values = new ArrayList<>(batch.columns().subList(0, width));
+    values.add(TableMaker.hiddenKeys(batch.size(), session));
+    return new Batch(batch.size(), values);
+  }
+}

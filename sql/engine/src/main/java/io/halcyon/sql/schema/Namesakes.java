@@ -1,0 +1,91 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bind.ColumnsRead;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Gives aliases to the tables of a view's query that only their schemas tell apart, so that its
+/// text holds whatever they are called later. Immutable.
+///
+/// @param tables all that the query has without an alias, each as its schema and its name
+record Namesakes(List<List<String>> tables, CatalogView names) implements Spelling {
+  /// Returns the text of a query with such aliases; as it is if it would not mean the same.
+  static String apart(String text, Schema schema) {
+    Query query = parse(text);
+    CatalogView names = schema.view();
+    Set<List<String>> tables = new LinkedHashSet<>();
+    var _ =
+        Printer.print(
+            query,
+            new Spelling() {
+              @Override
+              public TableRef table(TableRef.Relation table) {
+                tables.add(wholeName(table, names));
+                return table;
+              }
+            });
+    String aliased =
+        Printer.print(query, new Namesakes(Lists.filter(tables, each -> !each.isEmpty()), names));
+    boolean same =
+        aliased.equals(text)
+            || ColumnsRead.same(
+                () -> QueryBinder.bind(query, names, schema.session()),
+                () -> QueryBinder.bind(parse(aliased), names, schema.session()));
+    return same ? aliased : text;
+  }
+
+  private static Query parse(String text) {
+    return (Query) Parser.stored(text);
+  }
+
+  /// Returns no parts for a table that has an alias.
+  private static List<String> wholeName(TableRef.Relation table, CatalogView names) {
+    RelationDescriptor found = table.alias() == null ? names.relation(table.name().parts()) : null;
+    return found == null ? List.of() : List.of(found.schema(), found.name());
+  }
+
+  private @Nullable String alias(List<String> table) {
+    if (!tables.contains(table)) {
+      return null;
+    }
+    List<List<String>> alike = Lists.filter(tables, each -> each.getLast().equals(table.getLast()));
+    return alike.size() == 1 ? null : table.getLast() + "_" + (alike.indexOf(table) + 1);
+  }
+
+  @Override
+  public TableRef table(TableRef.Relation table) {
+    String alias = alias(wholeName(table, names));
+    return alias == null
+        ? table
+        : new TableRef.Relation(
+            table.at(),
+            table.name(),
+            table.only(),
+            new TableRef.Alias(alias, List.of(), List.of()),
+            table.sample());
+  }
+
+  @Override
+  public @Nullable String insteadOf(Expression expression) {
+    if (!(expression instanceof Expression.ColumnRef(_, List<String> parts, boolean star))) {
+      return null;
+    }
+    String alias = alias(star ? parts : parts.subList(0, parts.size() - 1));
+    return alias == null
+        ? null
+        : QuotedName.of(alias) + "." + (star ? "*" : QuotedName.of(parts.getLast()));
+  }
+}

@@ -1,0 +1,175 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.ColumnsRead;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.Policy.Condition;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.system.SystemTables;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Keeps policies meaning what they do when the relations change that they name. They are kept as
+/// text, so that is found out by trying, as for {@link ViewsOf}: a policy that came to mean another
+/// column of the same name would let other rows pass.
+record PoliciesOf(Schema schema) {
+  /// A policy with its table.
+  record Held(TableDescriptor table, Policy policy) {
+    String described() {
+      return policy.described(table);
+    }
+
+    boolean reads(int relation) {
+      return Lists.any(policy.conditions(), condition -> condition.reads(relation));
+    }
+  }
+
+  /// Binds a condition by itself, as that of a filter over nothing.
+  BoundQuery bind(Condition condition, TableDescriptor table, CatalogSnapshot catalog) {
+    CatalogView names = SystemTables.ofTexts(catalog).inside(condition.asView(table, catalog));
+    SessionContext session = SessionContext.FOR_TEXTS.with(schema.session().services());
+    return new BoundQuery.Filter(
+        new BoundQuery.SingleRow(),
+        RowExpressions.ofPolicy(names, session, table.relation(catalog.schemaName(table.schema())))
+            .condition(Texts.parse(condition.text()), "POLICY"));
+  }
+
+  /// Binds all conditions of a table's policies.
+  List<BoundQuery> bind(TableDescriptor table, CatalogSnapshot catalog) {
+    return table.security().policies().stream()
+        .flatMap(policy -> policy.conditions().stream())
+        .map(condition -> bind(condition, table, catalog))
+        .toList();
+  }
+
+  /// Returns those that are a relation's own, or name it.
+  private List<Held> about(int relation) {
+    CatalogSnapshot catalog = schema.snapshot();
+    return Stream.concat(
+            Stream.ofNullable(catalog.find(relation)), catalog.dependents(relation).stream())
+        .filter(TableDescriptor.class::isInstance)
+        .map(Descriptor::id)
+        .distinct()
+        .sorted()
+        .map(catalog::table)
+        .flatMap(table -> table.security().policies().stream().map(each -> new Held(table, each)))
+        .filter(each -> each.table().id() == relation || each.reads(relation))
+        .toList();
+  }
+
+  /// Returns those that read a column.
+  List<Held> reading(TableDescriptor table, ColumnDescriptor column) {
+    TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
+    return Lists.filter(
+        about(table.id()),
+        held ->
+            Lists.any(
+                held.policy().conditions(), each -> !same(held, each, each, List.of(without))));
+  }
+
+  /// Removes those of other tables that name a relation, because it goes; without `cascade` it only
+  /// names them.
+  ///
+  /// @param together relations that are removed in the same statement
+  List<String> removeWith(Relation relation, boolean cascade, Set<Integer> together) {
+    List<Held> others =
+        Lists.filter(
+            about(relation.id()),
+            each -> each.table().id() != relation.id() && !together.contains(each.table().id()));
+    return remove(others, relation.described(), cascade);
+  }
+
+  /// The same for those that read a column.
+  List<String> removeWith(
+      TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
+    return remove(reading(table, column), part, cascade);
+  }
+
+  private List<String> remove(List<Held> dependents, String gone, boolean cascade) {
+    if (!cascade) {
+      return Lists.map(dependents, each -> each.described() + " depends on " + gone);
+    }
+    for (Held each : dependents) {
+      schema.cascadesTo(each.described());
+      new PolicyMaker(schema)
+          .replace(schema.snapshot().table(each.table().id()), each.policy(), null);
+    }
+    return List.of();
+  }
+
+  /// Puts in a table or view that has another name, or a column of another name, with all policies
+  /// respelt that need it.
+  ///
+  /// @param views those that are put in with it, being spelt anew
+  /// @throws SqlError 0A000 if no spelling is found in which one means the same
+  void rename(Relation renamed, List<Relation> views, String name, String newName) {
+    List<Descriptor> others =
+        Stream.concat(Stream.of(renamed), views.stream()).map(Descriptor.class::cast).toList();
+    Map<Held, Policy> changed = new LinkedHashMap<>();
+    for (Held held : about(renamed.id())) {
+      changed.put(held, held.policy().changing(old -> respelled(held, old, others, name, newName)));
+    }
+    others.forEach(schema::put);
+    changed.forEach((held, policy) -> {
+      if (!policy.equals(held.policy())) {
+        new PolicyMaker(schema)
+            .replace(schema.snapshot().table(held.table().id()), held.policy(), policy);
+      }
+    });
+  }
+
+  /// Tries to leave it as it is, to change the name in one of the ways in which it is written, and
+  /// to change it in all.
+  private Condition respelled(
+      Held held, Condition old, List<Descriptor> others, String name, String newName) {
+    Set<List<String>> written = new LinkedHashSet<>();
+    var _ =
+        Texts.respellingColumns(
+            old.text(),
+            parts -> {
+              written.add(parts);
+              return parts;
+            });
+    written.removeIf(parts -> !parts.contains(name));
+    List<Set<List<String>>> choices = new ArrayList<>(List.of(Set.of(), written));
+    written.forEach(one -> choices.add(Set.of(one)));
+    for (Set<List<String>> choice : choices) {
+      String text =
+          Texts.respellingColumns(
+              old.text(),
+              parts ->
+                  choice.contains(parts)
+                      ? Lists.map(parts, part -> part.equals(name) ? newName : part)
+                      : parts);
+      Condition now = choice.isEmpty() ? old : new Condition(text, old.names());
+      if (same(held, old, now, others)) {
+        return now;
+      }
+    }
+    throw SqlError.unsupported(
+            "to rename \"%s\", which would confuse %s,".formatted(name, held.described()))
+        .withHint("Qualify the column names in the policy with their tables.");
+  }
+
+  /// Returns whether a condition would mean what another does, if some relations were others.
+  private boolean same(Held held, Condition now, Condition then, List<Descriptor> others) {
+    CatalogSnapshot catalog = schema.snapshot().with(others, List.of());
+    return ColumnsRead.same(
+        () -> bind(now, held.table(), schema.snapshot()),
+        () -> bind(then, catalog.table(held.table().id()), catalog));
+  }
+}

@@ -1,0 +1,173 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.privilege.Authority;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Which tables' rows a change of the schema goes by, so that nobody should write to them
+/// meanwhile.
+///
+/// Its user's rights on them are checked here, ahead of the judgement of its result: by then it
+/// would have held others up, and its errors would have told of the rows.
+public final class ReadTables {
+  private final CatalogView view;
+  private final Authority user;
+  private final Set<Integer> ids = new TreeSet<>();
+
+  private ReadTables(CatalogView view, Authority user) {
+    this.view = view;
+    this.user = user;
+  }
+
+  /// Returns the ids of those that are there, each once, in order.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the user may not do that with them
+  public static List<Integer> of(Statement statement, CatalogView view, Authority user) {
+    ReadTables read = new ReadTables(view, user);
+    switch (statement) {
+      case TableStatement.CreateIndex create ->
+          read.table(create.table().name(), user::requireOwner);
+      case TableStatement.CreateTable create when create.partitionOf() != null ->
+          read.parent(create.partitionOf().parent());
+      case TableStatement.AlterTable alter
+          when alter.actions().getFirst() instanceof AlterAction.AttachPartition attach ->
+          read.attached(alter.name(), attach);
+      case TableStatement.AlterTable alter
+          when alter.actions().getFirst() instanceof AlterAction.Simple simple
+              && simple.action().equals("DETACH PARTITION") ->
+          read.parent(alter.name());
+      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
+          read.altered(alter);
+      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
+          read.domain(alter);
+      case MaintenanceStatement.Reindex _ -> {
+        TableDescriptor table = subject(statement, view);
+        if (table != null) {
+          user.requireOwner(table.id());
+          read.ids.add(table.id());
+        }
+      }
+      case DataStatement.Truncate truncate ->
+          truncate
+              .tables()
+              .forEach(
+                  table -> read.table(table.name(), id -> user.requireOn(Privilege.TRUNCATE, id)));
+      default -> {
+        // It goes by no rows.
+      }
+    }
+    return List.copyOf(read.ids);
+  }
+
+  /// Returns the table of a statement that may have work to do with its rows; else null.
+  public static @Nullable TableDescriptor subject(Statement statement, CatalogView view) {
+    if (statement instanceof MaintenanceStatement.Reindex reindex
+        && reindex.kind().equals("INDEX")) {
+      return view.tableOfIndex(reindex.name().parts());
+    }
+    QualifiedName name =
+        switch (statement) {
+          case MaintenanceStatement.Reindex reindex -> reindex.name();
+          case TableStatement.CreateIndex create -> create.table().name();
+          case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
+              alter.name();
+          default -> null;
+        };
+    return name != null && view.find(name.parts()) instanceof TableDescriptor table ? table : null;
+  }
+
+  private void table(QualifiedName name, IntConsumer allowed) {
+    if (view.find(name.parts()) instanceof TableDescriptor table) {
+      allowed.accept(table.id());
+      addSubtree(table);
+    }
+  }
+
+  private void addSubtree(TableDescriptor table) {
+    view.snapshot().partitions().subtree(table).forEach(each -> ids.add(each.id()));
+  }
+
+  /// A table that gains or loses a partition. Of the others only the default partition is affected.
+  private void parent(QualifiedName name) {
+    if (view.find(name.parts()) instanceof TableDescriptor table && table.partitioned()) {
+      user.requireOwner(table.id());
+      ids.add(table.id());
+      Stream.ofNullable(view.snapshot().partitions().scheme(table).defaultPartition())
+          .forEach(this::addSubtree);
+    }
+  }
+
+  private void attached(QualifiedName parent, AlterAction.AttachPartition attach) {
+    if (attach.bound() != null) {
+      parent(parent);
+      table(attach.partition(), user::requireOwner);
+      return;
+    }
+    TableDescriptor table = view.tableOfIndex(attach.partition().parts());
+    if (table != null) {
+      user.requireOwner(table.id());
+      ids.add(table.id());
+    }
+  }
+
+  private void altered(TableStatement.AlterTable alter) {
+    table(alter.name(), user::requireOwner);
+    for (AlterAction action : alter.actions()) {
+      List<Constraint> constraints =
+          switch (action) {
+            case AlterAction.AddConstraint(_, Constraint constraint) -> List.of(constraint);
+            case AlterAction.AddColumn add -> add.column().constraints();
+            default -> List.of();
+          };
+      for (Constraint constraint : constraints) {
+        if (constraint.body() instanceof Constraint.ForeignKey key) {
+          table(
+              key.table(),
+              id ->
+                  user.requireOn(
+                      Privilege.REFERENCES, id, referenced(key, view.snapshot().table(id))));
+        }
+      }
+    }
+  }
+
+  private static List<Integer> referenced(Constraint.ForeignKey key, TableDescriptor parent) {
+    return key.referenced().isEmpty()
+        ? parent.primary().columns()
+        : key.referenced().stream()
+            .flatMap(name -> Stream.ofNullable(parent.column(name)))
+            .map(ColumnDescriptor::id)
+            .toList();
+  }
+
+  private void domain(TableStatement.AlterTable alter) {
+    boolean checks = alter.actions().stream().anyMatch(AlterAction.AddConstraint.class::isInstance);
+    if (view.ownType(alter.name().parts()) instanceof DomainDescriptor domain) {
+      user.requireOwner(domain.id());
+      for (var table : view.snapshot().having(domain)) {
+        if (checks) {
+          // Before its rows are checked: an error may quote them.
+          user.requireOwner(table.id());
+        }
+        ids.add(table.id());
+      }
+    }
+  }
+}

@@ -1,0 +1,408 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.Skips;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.system.SystemTables;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// `ALTER TABLE`.
+final class TableAlterer {
+  private final Schema schema;
+
+  TableAlterer(Schema schema) {
+    this.schema = schema;
+  }
+
+  static SqlError noColumn(TableDescriptor table, String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_COLUMN,
+        "column \"%s\" of relation \"%s\" does not exist".formatted(name, table.name()));
+  }
+
+  static SqlError noConstraint(TableDescriptor table, String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, table.name()));
+  }
+
+  String alter(TableStatement.AlterTable alter) {
+    String tag = "ALTER " + alter.kind().words();
+    if (alter.actions().getFirst() instanceof AlterAction.AttachPartition attach
+        && attach.bound() == null) {
+      new PartitionIndexes(schema).attach(alter.name(), attach.partition());
+      return tag;
+    }
+    if (new IndexHints(schema).accept(alter)) {
+      return tag;
+    }
+    if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
+      Skips.skip(Schema.missing(alter.name()), schema.session());
+      return tag;
+    }
+    Map<Integer, Set<String>> retyped = new HashMap<>();
+    Pass.Agenda agenda = new Pass.Agenda(alter.actions());
+    for (AlterAction action = agenda.next(); action != null; action = agenda.next()) {
+      if (action instanceof AlterAction.SetOwner set) {
+        new OwnerChanger(schema).give(alter.name(), set.owner());
+        continue;
+      }
+      if (action instanceof AlterAction.Options options
+          && schema.view().find(alter.name().parts()) instanceof ViewDescriptor view) {
+        new ViewMaker(schema).alter(view, options);
+        continue;
+      }
+      if (alter.kind() != ObjectKind.TABLE && alter.kind() != ObjectKind.MATERIALIZED_VIEW) {
+        throw SqlError.unsupported(tag, alter.at());
+      }
+      TableDescriptor table = schema.stored(alter.name());
+      Materializer.requireAlterable(table, action);
+      for (TableDescriptor each :
+          new PartitionRecursion(schema, table, alter.only()).targets(action)) {
+        take(
+            schema.snapshot().table(each.id()),
+            action,
+            alter,
+            agenda,
+            retyped.computeIfAbsent(each.id(), _ -> new HashSet<>()));
+      }
+    }
+    return tag;
+  }
+
+  private void take(
+      TableDescriptor table,
+      AlterAction action,
+      TableStatement.AlterTable alter,
+      Pass.Agenda agenda,
+      Set<String> retyped) {
+    var _ = schema.rowsOf(table);
+    switch (action) {
+      case AlterAction.AttachPartition(_, var name, var bound) ->
+          new PartitionMaker(schema, table)
+              .attach(schema.table(name), Objects.requireNonNull(bound));
+      case AlterAction.Simple simple when simple.action().equals("DETACH PARTITION") ->
+          new PartitionMaker(schema, table).detach(simple);
+      case AlterAction.AddColumn add ->
+          agenda.constrain(add, new ColumnAdder(schema, table).add(add));
+      case AlterAction.DropColumn drop ->
+          schema.consequences().ofChanging(table.id(), () -> dropColumn(table, drop));
+      case AlterAction.SetDefault set -> setDefault(table, set);
+      case AlterAction.SetType set -> setType(table, set, alter, retyped);
+      case AlterAction hint when StorageHints.isOne(hint) -> {
+        if (hint instanceof AlterAction.ColumnChange change) {
+          var _ = required(table, change.column());
+        }
+        new StorageHints(schema).take(hint);
+      }
+      case AlterAction.ColumnChange change -> change(table, change);
+      case AlterAction.AlterConstraint(_, String name, var said) ->
+          schema.put(deferring(table, name, said));
+      case AlterAction.AddConstraint(_, Constraint constraint) -> addConstraint(table, constraint);
+      case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
+      case AlterAction.Simple(_, String what, QualifiedName name, _)
+          when what.equals("VALIDATE CONSTRAINT") ->
+          schema.put(validated(table, Objects.requireNonNull(name).last()));
+      case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
+          new TriggerSwitch(schema).turn(table, simple);
+      case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
+          new PolicyMaker(schema).turn(table, simple.action());
+      case AlterAction.AddIdentity add ->
+          schema.put(new Identities(schema).add(table, required(table, add.column()), add));
+      case AlterAction.AlterIdentity(_, String column, var changes) ->
+          schema.put(new Identities(schema).alter(table, required(table, column), changes));
+      default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
+    }
+    schema.transaction().catalogChanged();
+  }
+
+  private static String words(AlterAction action) {
+    return action instanceof AlterAction.Simple simple
+        ? simple.action()
+        : action
+            .getClass()
+            .getSimpleName()
+            .replaceAll("(?<!^)([A-Z])", " $1")
+            .toUpperCase(Locale.ROOT);
+  }
+
+  /// `ALTER CONSTRAINT`: returns the table with a foreign key that waits as it is said to.
+  private static TableDescriptor deferring(
+      TableDescriptor table, String name, Constraint.Attributes said) {
+    if (Lists.any(table.foreignKeys(), key -> key.name().equals(name))) {
+      return table.withForeignKeys(
+          Lists.map(
+              table.foreignKeys(),
+              key -> key.name().equals(name) ? key.deferring(said.mayWait(), said.waits()) : key));
+    }
+    throw table.constraint(name) == null
+        ? noConstraint(table, name)
+        : new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
+                .formatted(name, table.name()));
+  }
+
+  /// `VALIDATE CONSTRAINT`: returns the table with the constraint known to hold.
+  private static TableDescriptor validated(TableDescriptor table, String name) {
+    if (table.checks().stream().anyMatch(check -> check.name().equals(name))) {
+      return table.withChecks(
+          table.checks().stream()
+              .map(check -> check.name().equals(name) ? check.valid() : check)
+              .toList());
+    }
+    if (table.foreignKeys().stream().anyMatch(key -> key.name().equals(name))) {
+      return table.withForeignKeys(
+          table.foreignKeys().stream()
+              .map(key -> key.name().equals(name) ? key.valid() : key)
+              .toList());
+    }
+    IndexDescriptor index = table.index(name);
+    if (index == null || !index.constraint()) {
+      throw noConstraint(table, name);
+    }
+    throw new SqlError(
+        SqlState.WRONG_OBJECT_TYPE,
+        "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint"
+            .formatted(name, table.name()));
+  }
+
+  /// @param retyped columns that the statement has changed so far
+  private void setType(
+      TableDescriptor table,
+      AlterAction.SetType set,
+      TableStatement.AlterTable alter,
+      Set<String> retyped) {
+    if (!retyped.add(set.column())) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot alter type of column \"%s\" twice".formatted(set.column()));
+    }
+    TypeChanger changer = new TypeChanger(schema, table, set);
+    changer.change();
+    if (retyped.size()
+        == Lists.filter(alter.actions(), AlterAction.SetType.class::isInstance).size()) {
+      changer.finish();
+    }
+  }
+
+  private QualifiedName nameOf(TableDescriptor table) {
+    return new QualifiedName(
+        new io.halcyon.sql.error.Position(0),
+        List.of(schema.snapshot().schemaName(table.schema()), table.name()));
+  }
+
+  private void requireNoneGenerated(TableDescriptor table, ColumnDescriptor from) {
+    for (ColumnDescriptor other : table.columns()) {
+      String text = other.defaultText();
+      if (other.generated() == Generated.STORED && text != null && uses(table, text, from)) {
+        throw SqlError.unsupported(
+            "to drop column \"%s\", from which \"%s\" is generated,"
+                .formatted(from.name(), other.name()));
+      }
+    }
+  }
+
+  private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
+    return new ColumnsOf(table, SystemTables.ofTexts(schema.snapshot()))
+        .in(Texts.parse(expression))
+        .contains(column.name());
+  }
+
+  private boolean uses(TableDescriptor table, IndexDescriptor index, ColumnDescriptor column) {
+    return Stream.concat(
+            Stream.ofNullable(index.predicate()),
+            index.parts().stream().flatMap(part -> Stream.ofNullable(part.expression())))
+        .anyMatch(text -> uses(table, text, column));
+  }
+
+  private void dropColumn(TableDescriptor table, AlterAction.DropColumn drop) {
+    ColumnDescriptor column = table.column(drop.name());
+    if (column == null) {
+      schema.skipIf(drop.ifExists(), noColumn(table, drop.name()));
+      return;
+    }
+    new Dropper(schema).removeUsesOf(table, column, drop.cascade());
+    if (table.primary().columns().contains(column.id())) {
+      new KeyChanger(schema).drop(schema.snapshot().table(table.id()));
+    }
+    TableDescriptor changed = schema.snapshot().table(table.id());
+    for (IndexDescriptor index : changed.indexes()) {
+      if (index.columns().contains(column.id())
+          || index.include().contains(column.id())
+          || uses(table, index, column)) {
+        String part = "column %s of table %s".formatted(column.name(), table.name());
+        new Dropper(schema).removeKeysTo(changed, index, part, drop.cascade());
+        new Dropper(schema).remove(schema.snapshot().table(table.id()), index);
+        changed = schema.table(nameOf(table));
+      }
+    }
+    List<CheckDescriptor> checks = new ArrayList<>();
+    for (CheckDescriptor check : changed.checks()) {
+      if (!uses(table, check.condition(), column)) {
+        checks.add(check);
+      }
+    }
+    changed = changed.withChecks(checks);
+    requireNoneGenerated(changed, column);
+    new ViewsOf(schema, changed).dropping(changed.columnById(column.id()));
+    List<ForeignKeyDescriptor> keys =
+        changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
+    List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
+    columns.removeIf(known -> known.id() == column.id());
+    schema.put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
+    new Dropper(schema).removeSequences(table.id(), column.id(), drop.cascade());
+  }
+
+  private void setDefault(TableDescriptor table, AlterAction.SetDefault set) {
+    ColumnDescriptor column = required(table, set.column());
+    requirePlain(table, column);
+    String text = Printer.print(set.value());
+    TableDescriptor changed =
+        table.changing(column.id(), known -> known.withDefault(text, Generated.NO));
+    schema.put(new TableMaker(schema).settled(changed, each -> each.id() == column.id()));
+  }
+
+  /// The default of a generated column or an identity is what makes it one.
+  private static void requirePlain(TableDescriptor table, ColumnDescriptor column) {
+    if (column.generated() != Generated.NO) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "column \"%s\" of relation \"%s\" is %s column"
+              .formatted(
+                  column.name(), table.name(), column.identity() ? "an identity" : "a generated"));
+    }
+  }
+
+  static ColumnDescriptor required(TableDescriptor table, @Nullable String name) {
+    ColumnDescriptor column = name == null ? null : table.column(name);
+    if (column == null) {
+      throw noColumn(table, String.valueOf(name));
+    }
+    return column;
+  }
+
+  private void change(TableDescriptor table, AlterAction.ColumnChange change) {
+    ColumnDescriptor column = required(table, change.column());
+    switch (change.action()) {
+      case "DROP DEFAULT" -> {
+        requirePlain(table, column);
+        schema.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+      }
+      case "SET NOT NULL" ->
+          schema.put(table.changing(column.id(), known -> known.withNotNull(true)));
+      case "DROP NOT NULL" -> {
+        if (column.identity()) {
+          requirePlain(table, column);
+        }
+        if (table.primary().columns().contains(column.id()) && table.hasPrimaryKey()) {
+          throw new SqlError(
+              SqlState.INVALID_TABLE_DEFINITION,
+              "column \"%s\" is in a primary key".formatted(column.name()));
+        }
+        schema.put(table.changing(column.id(), known -> known.withNotNull(false)));
+      }
+      case "DROP IDENTITY", "DROP IDENTITY IF EXISTS" -> {
+        if (column.identity() || !change.action().endsWith("IF EXISTS")) {
+          new Identities(schema).drop(table, column);
+        }
+      }
+      case "DROP EXPRESSION", "DROP EXPRESSION IF EXISTS" -> {
+        if (column.generated() == Generated.STORED) {
+          schema.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+        } else if (!change.action().endsWith("IF EXISTS")) {
+          throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "column \"%s\" of relation \"%s\" is not a stored generated column"
+                  .formatted(column.name(), table.name()));
+        }
+      }
+      default -> throw SqlError.unsupported("ALTER COLUMN " + change.action(), change.at());
+    }
+  }
+
+  private void addConstraint(TableDescriptor table, Constraint constraint) {
+    ConstraintMaker maker = new ConstraintMaker(schema, table);
+    boolean validated = !constraint.attributes().notValid();
+    switch (constraint.body()) {
+      case Constraint.Check(Expression condition) -> {
+        maker.addCheck(constraint, condition, validated);
+        schema.put(maker.table());
+      }
+      case Constraint.Key key when key.index() != null ->
+          new KeyChanger(schema).adopt(table, constraint, key);
+      case Constraint.Key key when key.primary() ->
+          new KeyChanger(schema).add(table, constraint, List.of());
+      case Constraint.Key _ -> {
+        maker.addKey(constraint);
+        schema.put(maker.table());
+      }
+      case Constraint.Exclusion _ -> {
+        maker.addExclusion(constraint);
+        schema.put(maker.table());
+      }
+      case Constraint.ForeignKey _ -> {
+        maker.addForeignKey(constraint, validated);
+        schema.put(maker.table());
+      }
+      default -> throw SqlError.unsupported("this kind of constraint", constraint.at());
+    }
+  }
+
+  private void dropConstraint(TableDescriptor table, AlterAction.DropConstraint drop) {
+    IndexDescriptor index = table.index(drop.name());
+    if (index != null && index.constraint()) {
+      schema.consequences().ofChanging(table.id(), () -> dropKey(table, index, drop));
+      return;
+    }
+    List<CheckDescriptor> checks =
+        table.checks().stream().filter(check -> !check.name().equals(drop.name())).toList();
+    List<ForeignKeyDescriptor> keys =
+        table.foreignKeys().stream().filter(key -> !key.name().equals(drop.name())).toList();
+    if (checks.size() == table.checks().size() && keys.size() == table.foreignKeys().size()) {
+      schema.skipIf(drop.ifExists(), noConstraint(table, drop.name()));
+      return;
+    }
+    schema.put(table.withChecks(checks).withForeignKeys(keys));
+  }
+
+  private void dropKey(
+      TableDescriptor table, IndexDescriptor index, AlterAction.DropConstraint drop) {
+    new Dropper(schema)
+        .removeKeysTo(
+            table,
+            index,
+            "constraint %s on table %s".formatted(index.name(), table.name()),
+            drop.cascade());
+    TableDescriptor free = schema.snapshot().table(table.id());
+    if (index.primary()) {
+      new KeyChanger(schema).drop(free);
+    } else {
+      new Dropper(schema).remove(free, index);
+    }
+  }
+}

@@ -1,0 +1,455 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// `CREATE TABLE`, and the making of columns.
+final class TableMaker {
+  private static final int IDS_EXPECTED_MAX = 8;
+
+  private static final String HIDDEN_DEFAULT = "gen_random_uuid()";
+
+  private final Schema schema;
+
+  TableMaker(Schema schema) {
+    this.schema = schema;
+  }
+
+  /// A column, with what of its constraints belongs to the table.
+  record Made(ColumnDescriptor column, List<Constraint> constraints) {}
+
+  String create(TableStatement.CreateTable create) {
+    refuse(create);
+    new StorageHints(schema).take(create.parameters().options());
+    SchemaDescriptor place =
+        schema.placeTable(create.name(), create.persistence(), create.ifNotExists());
+    if (place == null) {
+      return "CREATE TABLE";
+    }
+    String name = create.name().last();
+    // Itself, its primary index, and some for sequences and constraints.
+    schema.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
+    int id = schema.newId();
+    TableStatement.PartitionOf of = create.partitionOf();
+    PartitionMaker partition =
+        of == null ? null : new PartitionMaker(schema, schema.table(of.parent()));
+    List<ColumnDescriptor> columns = partition == null ? new ArrayList<>() : partition.columns();
+    List<ColumnDescriptor> overrides = new ArrayList<>();
+    List<Constraint> constraints = new ArrayList<>();
+    Likes likes = new Likes(schema);
+    for (TableStatement.TableElement element : likes.spelledOut(create.elements())) {
+      switch (element) {
+        case TableStatement.Column column when partition != null -> {
+          requireNew(overrides, column);
+          Made made = partition.override(columns, column, place);
+          overrides.add(made.column());
+          constraints.addAll(made.constraints());
+        }
+        case TableStatement.Column column -> {
+          requireNew(columns, column);
+          Made made = column(column, columns.size() + 1, id, name, place);
+          columns.add(made.column());
+          constraints.addAll(made.constraints());
+        }
+        case TableStatement.TableConstraint(Constraint constraint) -> constraints.add(constraint);
+        case TableStatement.Like _ -> throw new IllegalStateException("LIKE is spelled out");
+      }
+    }
+    Widths.requireColumns(columns.size());
+
+    TableDescriptor table =
+        placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
+
+    List<String> distribution = likes.distribution(create.parameters().distributeBy());
+    if (partition != null && partition.parent().hasPrimaryKey()) {
+      constraints.add(PartitionIndexes.primaryKey(partition.parent()));
+      distribution =
+          distribution.isEmpty() ? PartitionIndexes.distribution(partition.parent()) : distribution;
+    }
+    table = constrained(table, constraints, distribution);
+    if (create.partitionBy() != null) {
+      constraints.forEach(PartitionRecursion::requireInheritable);
+      table = table.partitionedBy(new PartitionKeys(schema, table).bind(create.partitionBy()));
+    }
+    schema
+        .transaction()
+        .edit()
+        .put(
+            settled(
+                table,
+                column ->
+                    of == null
+                        || Lists.any(
+                            overrides,
+                            each -> each.id() == column.id() && each.defaultText() != null)));
+    likes.complete(place, name);
+    if (partition != null) {
+      partition.adopt(schema.snapshot().table(id), Objects.requireNonNull(of).bound());
+    }
+    return "CREATE TABLE";
+  }
+
+  private TableDescriptor constrained(
+      TableDescriptor table, List<Constraint> constraints, List<String> distribution) {
+    ConstraintMaker made = new ConstraintMaker(schema, table);
+    List<Constraint> keys = distinctKeys(constraints);
+    made.primaryKey(keys, distribution);
+    keys.forEach(made::addKey);
+    constraints.forEach(made::addExclusion);
+    made.checks(constraints);
+    // A table may refer to itself, so it must be known.
+    schema.transaction().edit().put(made.table());
+    schema.transaction().catalogChanged();
+    constraints.forEach(constraint -> made.addForeignKey(constraint, true));
+    return made.table();
+  }
+
+  /// Returns the keys among constraints. Of those that say the same the primary or else the first
+  /// one is made, with the first name that any has.
+  private static List<Constraint> distinctKeys(List<Constraint> constraints) {
+    List<Constraint> keys =
+        new ArrayList<>(
+            Lists.filter(
+                constraints, each -> each.body() instanceof Constraint.Key key && key.primary()));
+    for (Constraint each : constraints) {
+      if (each.body() instanceof Constraint.Key key && !key.primary()) {
+        int same = Lists.map(keys, TableMaker::meaning).indexOf(meaning(each));
+        if (same < 0) {
+          keys.add(each);
+        } else if (keys.get(same).name() == null) {
+          Constraint first = keys.get(same);
+          keys.set(same, new Constraint(first.at(), each.name(), first.body(), first.attributes()));
+        }
+      }
+    }
+    return keys;
+  }
+
+  private static List<Object> meaning(Constraint constraint) {
+    Constraint.Key key = (Constraint.Key) constraint.body();
+    return List.of(
+        key.columns(),
+        key.parameters().include(),
+        key.nullsNotDistinct(),
+        String.valueOf(key.index()),
+        constraint.attributes().mayWait(),
+        constraint.attributes().waits());
+  }
+
+  private static void refuse(TableStatement.CreateTable create) {
+    Position at = create.at();
+    if (create.ofType() != null) {
+      throw SqlError.unsupported("a typed table", at);
+    }
+    if ((create.partitionOf() != null || create.partitionBy() != null)
+        && create.parameters().onCommit() == TableStatement.OnCommit.DROP) {
+      throw SqlError.unsupported("ON COMMIT DROP with partitioning", at);
+    }
+    if (!create.inherits().isEmpty()) {
+      throw SqlError.unsupported("INHERITS", at);
+    }
+    TableStatement.TableParameters parameters = create.parameters();
+    if (parameters.tablespace() != null || parameters.accessMethod() != null) {
+      throw SqlError.unsupported("TABLESPACE or an access method of a table", at);
+    }
+  }
+
+  private static void requireNew(List<ColumnDescriptor> columns, TableStatement.Column column) {
+    if (columns.stream().anyMatch(known -> known.name().equals(column.name()))) {
+      throw new SqlError(
+          SqlState.DUPLICATE_COLUMN,
+          "column \"%s\" specified more than once".formatted(column.name()));
+    }
+  }
+
+  /// Makes a column. Its keys, checks and references are for the table.
+  Made column(
+      TableStatement.Column column, int id, int tableId, String tableName, SchemaDescriptor place) {
+    TypeName typeName = column.type();
+    if (typeName == null) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, "a column must have a type", column.at());
+    }
+    String serial = serial(typeName);
+    if (serial != null && !typeName.arrayBounds().isEmpty()) {
+      throw SqlError.unsupported("an array of serial", column.at());
+    }
+    Declarations.requireConsistent(column, serial != null, tableName);
+    TypeBinder.Typed typed =
+        serial == null
+            ? new TypeBinder(schema.view()).bind(typeName)
+            : new TypeBinder.Typed(Objects.requireNonNull(Types.find(serial)), -1);
+    requireStorable(typed.type(), column.name(), column.at());
+    boolean notNull = serial != null;
+    String defaultText = null;
+    Generated generated = Generated.NO;
+    if (serial != null) {
+      defaultText = sequence(column.name(), typed.type(), tableId, tableName, id, place, List.of());
+    }
+    List<Constraint> ofTable = new ArrayList<>();
+    for (Constraint constraint : column.constraints()) {
+      switch (constraint.body()) {
+        case Constraint.Nullability(boolean nullable) -> notNull = !nullable;
+        case Constraint.DefaultValue(Expression value) ->
+            defaultText = Texts.unresolved(value, schema.view());
+        case Constraint.Generated(Expression value) -> {
+          defaultText = Texts.unresolved(value, schema.view());
+          generated = Generated.STORED;
+        }
+        case Constraint.Identity(boolean always, var options) -> {
+          defaultText =
+              sequence(column.name(), typed.type(), tableId, tableName, id, place, options);
+          generated = always ? Generated.IDENTITY_ALWAYS : Generated.IDENTITY_BY_DEFAULT;
+          notNull = true;
+        }
+        case Constraint.Key key -> {
+          notNull |= key.primary();
+          ofTable.add(
+              named(
+                  constraint,
+                  new Constraint.Key(
+                      key.primary(),
+                      key.nullsNotDistinct(),
+                      List.of(column.name()),
+                      key.index(),
+                      key.parameters())));
+        }
+        case Constraint.ForeignKey key ->
+            ofTable.add(
+                named(
+                    constraint,
+                    new Constraint.ForeignKey(
+                        List.of(column.name()),
+                        key.table(),
+                        key.referenced(),
+                        key.match(),
+                        key.onUpdate(),
+                        key.onDelete())));
+        case Constraint.Check _, Constraint.Exclusion _ -> ofTable.add(constraint);
+        case Constraint.Collation _ -> {
+          // It is part of the type.
+        }
+      }
+    }
+    return new Made(
+        new ColumnDescriptor(
+            id,
+            column.name(),
+            new StoredCollations(schema).declared(typed.type(), column.constraints()),
+            typed.modifier(),
+            notNull,
+            defaultText,
+            generated,
+            false,
+            null,
+            null),
+        ofTable);
+  }
+
+  private static Constraint named(Constraint constraint, Constraint.Body body) {
+    return new Constraint(constraint.at(), constraint.name(), body, constraint.attributes());
+  }
+
+  /// @throws SqlError if there are no columns of a type
+  static void requireStorable(SqlType type, String column, Position at) {
+    requireNoPseudoType(type, column);
+    boolean plain =
+        type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM || type.isRanges();
+    if (!plain || !ValueCodec.writes(type)) {
+      throw SqlError.unsupported("a column of type " + type, at);
+    }
+  }
+
+  private static @Nullable String serial(TypeName type) {
+    return switch (type.name().last()) {
+      case "serial", "serial4" -> "int4";
+      case "bigserial", "serial8" -> "int8";
+      case "smallserial", "serial2" -> "int2";
+      default -> null;
+    };
+  }
+
+  /// Makes the sequence of a column; returns the column's default.
+  String sequence(
+      String column,
+      SqlType type,
+      int tableId,
+      String table,
+      int columnId,
+      SchemaDescriptor place,
+      List<io.halcyon.sql.ast.Option> options) {
+    SequenceOptions.requireWholeNumbers(type, "identity column");
+    QualifiedName given = SequenceOptions.nameIn(options);
+    String name =
+        given == null
+            ? Names.relation(
+                schema.snapshot(), place.id(), List.of(), table, List.of(column), "seq")
+            : given.last();
+    if (given != null && given.parts().size() > 1) {
+      SequenceMaker.requireSameSchema(schema.view().schemaForNew(given.parts()).id(), place.id());
+    }
+    SequenceDescriptor made =
+        SequenceMaker.of(schema.newId(), place.id(), name, type, options)
+            .ownedBy(tableId, columnId);
+    schema.transaction().edit().put(new SequenceMaker(schema).begun(made, options));
+    return "nextval(" + Texts.sequence(made.id()) + ")";
+  }
+
+  /// Returns a new table with keys where they belong: those of a temporary one are the session's.
+  private TableDescriptor placed(TableDescriptor made, TableStatement.TableParameters parameters) {
+    if (SchemaDescriptor.isTemporary(made)) {
+      schema.transaction().temporary().atCommit(made, parameters.onCommit());
+      return made.stored(schema.transaction().temporary().nextNumber());
+    }
+    if (parameters.onCommit() != TableStatement.OnCommit.UNSPECIFIED) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION, "ON COMMIT can only be used on temporary tables");
+    }
+    return made;
+  }
+
+  /// Makes a table without any constraint.
+  TableDescriptor bare(
+      SchemaDescriptor place,
+      String name,
+      List<ColumnDescriptor> columns,
+      TableStatement.TableParameters parameters) {
+    TableDescriptor table =
+        placed(new TableDescriptor(schema.newId(), place.id(), name, columns), parameters);
+    ConstraintMaker made = new ConstraintMaker(schema, table);
+    made.primaryKey(List.of(), List.of());
+    return made.table();
+  }
+
+  /// Returns the column that is the key of a table that has no other.
+  static ColumnDescriptor hiddenKey(int id) {
+    return new ColumnDescriptor(
+        id, "", Types.UUID, -1, true, HIDDEN_DEFAULT, Generated.NO, true, null, null);
+  }
+
+  static Vector hiddenKeys(int size, SessionContext session) {
+    VectorBuilder keys = new VectorBuilder(Types.UUID.carrier(), size);
+    for (int i = 0; i < size; i++) {
+      keys.add(new UUID(session.random().nextLong(), session.random().nextLong()));
+    }
+    return keys.build();
+  }
+
+  /// Binds a default once, and returns it as the catalog is to keep it.
+  ///
+  /// @param column whose default it is, or domain
+  static String settledDefault(
+      Schema schema, String text, String column, SqlType type, int modifier) {
+    Expression written = Texts.parseUnresolved(text);
+    try {
+      RowExpressions overNothing = RowExpressions.over(schema.view(), schema.session(), null);
+      return Texts.of(
+          written, overNothing.assigned(written, column, type, modifier), schema.view());
+    } catch (SqlError e) {
+      throw e.sqlState().equals(SqlState.UNDEFINED_COLUMN)
+          ? new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "cannot use column reference in DEFAULT expression")
+          : e;
+    }
+  }
+
+  /// Binds all defaults and checks of a table once, so that none is kept that means nothing.
+  ///
+  /// @param written the columns whose defaults are still as this statement has written them
+  /// @return the table with these as the catalog is to keep them
+  TableDescriptor settled(TableDescriptor table, Predicate<ColumnDescriptor> written) {
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
+    // What is kept already does not go by this session's search path.
+    CatalogView stored = SystemTables.ofTexts(schema.snapshot());
+    RowExpressions overRow = RowExpressions.over(stored, schema.session(), relation);
+    TableDescriptor settled = table;
+    for (ColumnDescriptor column : table.columns()) {
+      String text = column.defaultText();
+      // The system's own defaults call the built-in functions, whatever is on the search path.
+      if (text == null || column.hidden()) {
+        continue;
+      }
+      if (!written.test(column) && column.generated() != Generated.STORED) {
+        var _ =
+            overRow.assigned(Texts.parse(text), column.name(), column.sqlType(), column.modifier());
+        continue;
+      }
+      String kept =
+          column.generated() == Generated.STORED
+              ? settledGeneration(
+                  table,
+                  column,
+                  written.test(column) ? Texts.parseUnresolved(text) : Texts.parse(text),
+                  written.test(column) ? schema.view() : stored)
+              : settledDefault(schema, text, column.name(), column.sqlType(), column.modifier());
+      if (written.test(column)) {
+        settled =
+            settled.changing(column.id(), known -> known.withDefault(kept, known.generated()));
+      }
+    }
+    for (CheckDescriptor check : table.checks()) {
+      var _ = overRow.condition(Texts.parse(check.condition()));
+    }
+    return settled;
+  }
+
+  private String settledGeneration(
+      TableDescriptor table, ColumnDescriptor column, Expression written, CatalogView names) {
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
+    RowExpressions overRow = RowExpressions.over(names, schema.session(), relation);
+    BoundExpression bound =
+        overRow.assigned(written, column.name(), column.sqlType(), column.modifier());
+    for (String name : new ColumnsOf(table, names).in(written)) {
+      if (Objects.requireNonNull(table.column(name)).generated() == Generated.STORED) {
+        throw new SqlError(
+                SqlState.INVALID_OBJECT_DEFINITION,
+                "cannot use generated column \"%s\" in column generation expression"
+                    .formatted(name))
+            .withDetail("A generated column cannot reference another generated column.");
+      }
+    }
+    if (!Immutable.is(bound)) {
+      throw new SqlError(
+          SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+    }
+    return Texts.of(written, bound, names);
+  }
+
+  static void requireNoPseudoType(SqlType type, String column) {
+    if (type.kind() == SqlType.Kind.PSEUDO) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "column \"%s\" has pseudo-type %s".formatted(column, type));
+    }
+  }
+}

@@ -1,0 +1,351 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Expressions and queries as the catalog keeps them: as text, which is bound again by every router
+/// and for every session. So what it means must not depend on the settings of who has written it:
+/// users' types and functions are named with their schema, sequences by their OIDs, and dates and
+/// times as they are read everywhere. Stateless.
+final class Texts {
+  private static final Pattern NAMED_SEQUENCE =
+      Pattern.compile(
+          "(?<=\\b(?:nextval|currval|setval)\\()(?:CAST\\()?'((?:[^']|'')+)'"
+              + "(?: AS (?:pg_catalog\\.)?regclass\\))?");
+
+  /// What the printer makes of {@link #sequence}.
+  private static final Pattern PRINTED_SEQUENCE =
+      Pattern.compile("CAST\\((\\d+) AS pg_catalog\\.regclass\\)");
+
+  private static final Pattern SERIAL =
+      Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");
+
+  private Texts() {}
+
+  static Expression parse(String text) {
+    return new Parser(ParserConfig.DEFAULT).expression(text);
+  }
+
+  /// Returns how texts name a sequence.
+  static String sequence(int id) {
+    return id + Dependencies.AS_SEQUENCE;
+  }
+
+  /// Returns whether a column's default takes from a sequence.
+  static boolean takesFrom(ColumnDescriptor column, int sequence) {
+    String text = column.defaultText();
+    return text != null && text.contains("(" + sequence(sequence));
+  }
+
+  /// Returns the text of an expression over the columns of one table, or over none.
+  ///
+  /// @param bound what it means in the session that has written it
+  /// @throws SqlError 0A000 if it has a query, which would be run with nobody's rights checked
+  static String of(Expression written, BoundExpression bound, CatalogView view) {
+    requireNoSubquery(bound, "a default or check constraint");
+    return of(written, bound, calls(bound, view), view, 1);
+  }
+
+  /// Returns the text of a trigger's condition, whose columns say whether they are `old` or `new`.
+  static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
+    requireNoSubquery(bound, "trigger WHEN condition");
+    return of(written, bound, calls(bound, view), view, 2);
+  }
+
+  /// Returns the text of a policy's condition, whose columns may say which table they are of.
+  static String ofPolicy(
+      Expression written, BoundExpression bound, ReadingGuard read, CatalogView view) {
+    return of(written, bound, read.calls(), view, 2);
+  }
+
+  /// As {@link ReadingGuard#calls}, of an expression without queries.
+  private static Map<Integer, Integer> calls(BoundExpression bound, CatalogView view) {
+    Map<Integer, Integer> calls = new HashMap<>();
+    UserCalls.visit(
+        bound,
+        each -> {
+          if (each instanceof BoundExpression.Call call && call.function().isOfUsers()) {
+            calls.put(call.at().offset(), view.schemaOf(call.function()));
+          }
+        });
+    return calls;
+  }
+
+  /// @param kept how many parts of a column's name are
+  private static String of(
+      Expression written,
+      BoundExpression bound,
+      Map<Integer, Integer> calls,
+      CatalogView view,
+      int kept) {
+    Map<Integer, BoundExpression.Constant> constants = constants(bound);
+    String text =
+        print(
+            written,
+            new Spelling() {
+              @Override
+              public String literal(Position at, String value) {
+                BoundExpression.Constant meant = constants.get(at.offset());
+                return meant == null || !isTime(meant.type()) ? value : everywhere(meant, value);
+              }
+
+              @Override
+              public QualifiedName collation(QualifiedName name) {
+                return StoredCollations.withSchema(name, view);
+              }
+
+              @Override
+              public QualifiedName type(QualifiedName name) {
+                QualifiedName whole = withSchema(name, view);
+                // Layouts are made along a path of just that.
+                return whole.parts().getFirst().equals("public") ? name : whole;
+              }
+
+              @Override
+              public List<String> column(List<String> parts) {
+                // The table may get another name.
+                return parts.subList(Math.max(0, parts.size() - kept), parts.size());
+              }
+
+              @Override
+              public QualifiedName function(QualifiedName name) {
+                return functionWithSchema(name, calls, view);
+              }
+            });
+    return NAMED_SEQUENCE
+        .matcher(text)
+        .replaceAll(found -> {
+          Relation named = view.find(QuotedName.parts(found.group(1).replace("''", "'")));
+          return named == null ? Matcher.quoteReplacement(found.group()) : sequence(named.id());
+        });
+  }
+
+  /// @param where the expression stands
+  static void requireNoSubquery(BoundExpression expression, String where) {
+    if (expression instanceof BoundExpression.Subquery) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + where, expression.at());
+    }
+    BoundTrees.children(expression).forEach(child -> requireNoSubquery(child, where));
+  }
+
+  static String print(Expression expression, Spelling spelling) {
+    return PRINTED_SEQUENCE
+        .matcher(Printer.print(expression, spelling))
+        .replaceAll(found -> sequence(Integer.parseInt(found.group(1))));
+  }
+
+  static QualifiedName withSchema(QualifiedName name, CatalogView view) {
+    OwnType own = view.ownType(name.parts());
+    SqlType meant = view.type(name.parts());
+    // Nothing would keep the table from being renamed or dropped.
+    if (meant != null && RowTypes.relation(meant.oid()) != 0) {
+      throw SqlError.unsupported(
+          "the type of a table's rows in a view, a default, a check or an index", name.at());
+    }
+    return own == null || meant == null || !own.is(meant.declaredOid())
+        ? name
+        : new QualifiedName(
+            name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
+  }
+
+  /// @param calls as of {@link ReadingGuard#calls}
+  static QualifiedName functionWithSchema(
+      QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
+    List<FunctionDescriptor> own = view.madeFunctions(name.parts());
+    if (own.isEmpty()) {
+      return castWithSchema(name, view);
+    }
+    Integer chosen = calls.get(name.at().offset());
+    if (chosen == null && !Catalog.BUILT_IN.functions(name.parts()).isEmpty()) {
+      return name.parts().size() == 1 ? name : inSystem(name);
+    }
+    int schema = chosen == null ? own.getFirst().schema() : chosen;
+    return new QualifiedName(name.at(), List.of(view.snapshot().schemaName(schema), name.last()));
+  }
+
+  private static QualifiedName inSystem(QualifiedName name) {
+    return new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
+  }
+
+  /// Returns the text of a default that is yet to be resolved. One that is copied from another
+  /// table goes on meaning the built-in functions that it did.
+  static String unresolved(Expression value, CatalogView view) {
+    return Printer.print(
+        value,
+        new Spelling() {
+          @Override
+          public QualifiedName function(QualifiedName name) {
+            boolean overloaded =
+                name.at().stored()
+                    && name.parts().size() == 1
+                    && view.ownFunctions(name.parts()).isEmpty()
+                    && !view.madeFunctions(name.parts()).isEmpty();
+            return overloaded ? inSystem(name) : name;
+          }
+        });
+  }
+
+  /// The default of a serial column is resolved already: no statement's is spelt like it.
+  static Expression parseUnresolved(String text) {
+    return SERIAL.matcher(text).matches()
+        ? parse(text)
+        : new Parser(ParserConfig.DEFAULT).newExpression(text);
+  }
+
+  /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.
+  private static QualifiedName castWithSchema(QualifiedName name, CatalogView view) {
+    if (Catalog.BUILT_IN.functions(name.parts()).isEmpty()
+        && !Extension.overloads(name.last()).isEmpty()) {
+      // With its schema, a user's function of that name could take its place later.
+      return new QualifiedName(name.at(), List.of(name.last()));
+    }
+    if (name.parts().size() > 1 || !view.functions(name.parts()).isEmpty()) {
+      return name;
+    }
+    return Catalog.BUILT_IN.type(name.parts()) == null ? withSchema(name, view) : inSystem(name);
+  }
+
+  static boolean isTime(SqlType type) {
+    SqlType one = type.isArray() ? Types.elementOf(type) : type;
+    return one.category() == 'D' || one.isRanges();
+  }
+
+  /// Returns a literal as it was written if it means the same wherever it is read, else as its
+  /// value.
+  private static String everywhere(BoundExpression.Constant meant, String written) {
+    String value = write(meant.type(), Objects.requireNonNull(meant.value()));
+    try {
+      Object read = TextFormats.read(meant.type(), -1, written, SessionContext.FOR_TEXTS);
+      return write(meant.type(), read).equals(value) ? written : value;
+    } catch (SqlError onlyInAnotherDateStyle) {
+      return value;
+    }
+  }
+
+  /// Returns a value as the catalog keeps it.
+  static String write(SqlType type, Object value) {
+    return TextFormats.write(type, value, SessionContext.FOR_TEXTS);
+  }
+
+  /// Returns a value of a type that has changed as the catalog keeps it.
+  static String writeAnew(SqlType type, Object value) {
+    // An array knows the type of its elements as it was.
+    return write(
+        type,
+        value instanceof SqlArray(_, int[] lengths, int[] lowerBounds, var elements)
+            ? new SqlArray(Types.elementOf(type), lengths, lowerBounds, elements)
+            : value);
+  }
+
+  /// Returns what literals have become, by their places.
+  private static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
+    Map<Integer, BoundExpression.Constant> found = new HashMap<>();
+    Deque<BoundExpression> left = new ArrayDeque<>(List.of(bound));
+    for (BoundExpression each = left.poll(); each != null; each = left.poll()) {
+      // Casts add numbers and truth values at the places of their operands.
+      if (each instanceof BoundExpression.Constant constant
+          && constant.value() != null
+          && "NB".indexOf(constant.type().category()) < 0) {
+        found.put(constant.at().offset(), constant);
+      }
+      left.addAll(BoundTrees.children(each));
+    }
+    return found;
+  }
+
+  /// Returns a text with another name for a column.
+  static String renamingColumn(String text, String name, String newName) {
+    return respellingColumns(
+        text,
+        parts -> {
+          if (parts.isEmpty() || !parts.getLast().equals(name)) {
+            return parts;
+          }
+          return parts.size() == 1 ? List.of(newName) : List.of(parts.getFirst(), newName);
+        });
+  }
+
+  /// Returns a text with other parts for the names of its columns.
+  static String respellingColumns(String text, UnaryOperator<List<String>> respelled) {
+    return print(
+        parse(text),
+        new Spelling() {
+          @Override
+          public List<String> column(List<String> parts) {
+            return respelled.apply(parts);
+          }
+        });
+  }
+
+  /// Returns a text whose literals of a type that has changed stand for the values that they did.
+  ///
+  /// @param binder finds out what it has meant
+  /// @param after the catalog with the changed type
+  static String keepingValues(
+      String text,
+      Function<Expression, BoundExpression> binder,
+      OwnType type,
+      CatalogSnapshot after) {
+    Expression written = parse(text);
+    Map<Integer, BoundExpression.Constant> constants = constants(binder.apply(written));
+    return print(
+        written,
+        new Spelling() {
+          @Override
+          public String literal(Position at, String value) {
+            BoundExpression.Constant meant = constants.get(at.offset());
+            return meant == null || !type.is(meant.type().oid())
+                ? value
+                : writeAnew(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
+          }
+        });
+  }
+
+  /// Returns the names of the types in a query, as they are written.
+  static List<List<String>> typeNames(Query query) {
+    List<List<String>> names = new ArrayList<>();
+    Spelling noting = Spelling.notingTypes(names);
+    var _ = Printer.print(query, noting);
+    return names;
+  }
+}

@@ -1,0 +1,443 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.table.ReferringTypes;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// `ALTER TABLE … ALTER COLUMN … TYPE`: the rows are to be written anew, unless their values and
+/// entries stay the same. The new value is computed from the row as the statement has found it.
+final class TypeChanger {
+  private static final Set<SqlType> TEXTS = Set.of(Types.TEXT, Types.VARCHAR);
+  private static final Set<SqlType> WHOLE = Set.of(Types.INT2, Types.INT4, Types.INT8);
+
+  private final Schema schema;
+  private final RowPlan plan;
+  private final TableDescriptor table;
+  private final ColumnDescriptor column;
+  private final AlterAction.SetType set;
+  private final SqlType type;
+  private final int modifier;
+
+  /// @throws SqlError if there is no such column, or no such type
+  TypeChanger(Schema schema, TableDescriptor table, AlterAction.SetType set) {
+    ColumnDescriptor found = table.column(set.column());
+    this.plan = schema.rowsOf(table);
+    ColumnDescriptor old = plan.before().column(set.column());
+    if (found == null || old == null || old.id() != found.id()) {
+      throw TableAlterer.noColumn(table, set.column());
+    }
+    TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(set.type());
+    TableMaker.requireStorable(typed.type(), set.column(), set.type().at());
+    this.schema = schema;
+    this.table = table;
+    this.column = found;
+    this.set = set;
+    this.type =
+        new StoredCollations(schema)
+            .stored(new TypeBinder(schema.view()).collated(typed.type(), set.collation()));
+    this.modifier = typed.modifier();
+  }
+
+  /// Changes the type.
+  void change() {
+
+    if (column.generated() == ColumnDescriptor.Generated.STORED && set.using() != null) {
+      throw new SqlError(
+              SqlState.INVALID_COLUMN_DEFINITION,
+              "cannot specify USING when altering type of generated column",
+              set.at())
+          .withDetail("Column \"%s\" is a generated column.".formatted(column.name()));
+    }
+    if (column.identity()) {
+      SequenceOptions.requireWholeNumbers(type, "identity column");
+    }
+    BoundExpression value = value();
+    requireUnused();
+    boolean checked = type.domain() != null && type.declaredOid() != column.sqlType().declaredOid();
+    boolean same =
+        !checked
+            && type.collatesLike(column.sqlType())
+            && !column.sqlType().hasOutdatedKeys()
+            && !changesDerivation()
+            && (sameValues() || isUnchanged(value));
+    TableDescriptor changed = typed(table, same ? column.missing() : null);
+    requireForeignKeys(changed);
+    if (column.identity()) {
+      sequence();
+    }
+    schema.put(changed);
+    if (!same) {
+      boolean equal =
+          set.using() == null && WHOLE.contains(column.sqlType()) && WHOLE.contains(type);
+      if (column.generated() != ColumnDescriptor.Generated.STORED) {
+        plan.value(column.id(), value, equal);
+      }
+      plan.rewrite();
+    }
+  }
+
+  /// Fits the table's indexes to its new types, and requires that its checks, defaults and
+  /// generated columns do. Called for a statement's last change: they may compare columns that
+  /// change together.
+  void finish() {
+    try {
+      TableDescriptor changed = withTypedIndexes(schema.snapshot().table(table.id()));
+      var _ = new TableMaker(schema).settled(changed, _ -> false);
+      schema.put(changed);
+    } catch (SqlError e) {
+      // Its place is in a stored text, not in this statement.
+      throw e.nowhere();
+    }
+  }
+
+  private TableDescriptor withTypedIndexes(TableDescriptor changed) {
+    RowExpressions expressions =
+        RowExpressions.over(
+            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(changed));
+    List<IndexDescriptor> indexes = new ArrayList<>();
+    for (IndexDescriptor index : changed.indexes()) {
+      IndexDescriptor typed =
+          index.withPartTypes(
+              text -> immutable(expressions.bind(Texts.parse(text)), "expression").type().oid());
+      typed =
+          typed.withParts(Lists.map(typed.parts(), part -> collated(part, changed, expressions)));
+      String predicate = index.predicate();
+      if (predicate != null) {
+        var _ = immutable(expressions.condition(Texts.parse(predicate)), "predicate");
+      }
+      IndexMaker.requireKeyTypes(changed, typed);
+      indexes.add(typed);
+    }
+    return changed.withIndexes(indexes, changed.nextIndex());
+  }
+
+  private RelationDescriptor relation(TableDescriptor of) {
+    return of.relation(schema.snapshot().schemaName(of.schema()));
+  }
+
+  /// Binds what the column's values become.
+  private BoundExpression value() {
+    Expression using = set.using();
+    Expression written =
+        using == null ? new Expression.ColumnRef(set.at(), List.of(column.name()), false) : using;
+    RowExpressions expressions =
+        RowExpressions.transforming(schema.view(), schema.session(), relation(plan.before()));
+    BoundExpression value = expressions.convertible(written, type, modifier);
+    String display = TypeNames.display(type, modifier);
+    if (value == null && using != null) {
+      throw new SqlError(
+              SqlState.DATATYPE_MISMATCH,
+              "result of USING clause for column \"%s\" cannot be cast automatically to type %s"
+                  .formatted(column.name(), type))
+          .withHint("You might need to add an explicit cast.");
+    }
+    if (value == null) {
+      throw new SqlError(
+              SqlState.DATATYPE_MISMATCH,
+              "column \"%s\" cannot be cast automatically to type %s"
+                  .formatted(column.name(), type))
+          .withHint(
+              "You might need to specify \"USING %s::%s\"."
+                  .formatted(Printer.print(written), display));
+    }
+    Texts.requireNoSubquery(value, "transform expression");
+    return value;
+  }
+
+  /// Requires that nothing else keeps the type of the column, in its own type or its rows.
+  private void requireUnused() {
+    for (ColumnDescriptor other : table.columns()) {
+      String text = other.defaultText();
+      if (other.generated() == ColumnDescriptor.Generated.STORED
+          && text != null
+          && other.id() != column.id()
+          && other.id() < plan.before().nextColumn()
+          && uses(text)) {
+        throw new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "cannot alter type of a column used by a generated column")
+            .withDetail(
+                "Column \"%s\" is used by generated column \"%s\"."
+                    .formatted(column.name(), other.name()));
+      }
+    }
+    List<PoliciesOf.Held> policies = new PoliciesOf(schema).reading(table, column);
+    if (!policies.isEmpty()) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used in a policy definition")
+          .withDetail(
+              "%s depends on column \"%s\""
+                  .formatted(policies.getFirst().described(), column.name()));
+    }
+    List<Relation> views = new ViewsOf(schema, table).reading(column);
+    if (!views.isEmpty()) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used by a view or rule")
+          .withDetail(
+              "rule _RETURN on %s depends on column \"%s\""
+                  .formatted(views.getFirst().described(), column.name()));
+    }
+  }
+
+  private boolean uses(String expression) {
+    BoundExpression bound =
+        RowExpressions.over(
+                SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(table))
+            .bind(Texts.parse(expression));
+    return uses(bound);
+  }
+
+  private boolean uses(BoundExpression expression) {
+    return (expression instanceof BoundExpression.Column of && of.name().equals(column.name()))
+        || BoundTrees.anyChild(expression, this::uses);
+  }
+
+  /// `COLLATE "C"` orders as no collation does, but prevails over or conflicts with others in
+  /// expressions.
+  private boolean changesDerivation() {
+    return !Objects.equals(type.collation(), column.collation())
+        && Lists.any(CollationDescriptor.in(table), Collation::linguistic);
+  }
+
+  /// Derives the collation of an expression again, unless the index names one.
+  private IndexDescriptor.Part collated(
+      IndexDescriptor.Part part, TableDescriptor changed, RowExpressions expressions) {
+    SqlType stored = part.typeIn(changed);
+    String text = part.expression();
+    if (!stored.collatable()) {
+      return part.collated(null);
+    }
+    if (text == null || (part.collation() != null && part.collation().explicit())) {
+      return part;
+    }
+    SqlType derived = expressions.bind(Texts.parse(text)).type();
+    // Keys that stay must keep their version.
+    return stored.hasOutdatedKeys() && derived.collatesLike(stored)
+        ? part
+        : new StoredCollations(schema).ofPart(part, derived, changed);
+  }
+
+  private boolean isUnchanged(BoundExpression value) {
+    return value instanceof BoundExpression.Column of
+        && of.name().equals(column.name())
+        && type.equals(column.sqlType())
+        && modifier == column.modifier();
+  }
+
+  /// Returns whether all that is stored is the same for the new type.
+  private boolean sameValues() {
+    boolean wider =
+        modifier < 0
+            || (column.sqlType().equals(Types.VARCHAR)
+                && column.modifier() >= 0
+                && modifier >= column.modifier());
+    return set.using() == null && TEXTS.contains(column.sqlType()) && TEXTS.contains(type) && wider;
+  }
+
+  /// Returns the table with the column's new type, and checks that mean what they did.
+  private TableDescriptor typed(TableDescriptor of, @Nullable String missing) {
+    ColumnDescriptor made =
+        new ColumnDescriptor(
+            column.id(),
+            column.name(),
+            type,
+            modifier,
+            column.notNull(),
+            defaultText(),
+            column.generated(),
+            column.hidden(),
+            missing,
+            column.comment());
+    TableDescriptor changed = of.changing(column.id(), _ -> made);
+    return changed.withChecks(
+        Lists.map(of.checks(), check -> check.respelled(condition(check.condition(), changed))));
+  }
+
+  /// Returns the condition of a check with casts where its literals would be read as another type
+  /// than they were. A `varchar` has been converted for each operator, and goes on to be.
+  private String condition(String text, TableDescriptor changed) {
+    if (TEXTS.contains(column.sqlType()) && TEXTS.contains(type)) {
+      return text;
+    }
+    Expression written = Texts.parse(column.sqlType().equals(Types.VARCHAR) ? asText(text) : text);
+    Literals before = literals(written, table);
+    Literals after = literals(written, changed);
+    return Texts.print(
+        written,
+        new Spelling() {
+          @Override
+          public @Nullable String insteadOf(Expression part) {
+            if (!(part instanceof Expression.StringLiteral(var at, String value))) {
+              return null;
+            }
+            SqlType was = before.type(at, value);
+            return was == null || was.equals(after.type(at, value)) ? null : cast(part, was);
+          }
+        });
+  }
+
+  /// Returns a condition in which the column is cast to text, unless it is cast or tested for NULL.
+  private String asText(String condition) {
+    return Texts.print(
+        Texts.parse(condition),
+        new Spelling() {
+          @Override
+          public @Nullable String insteadOf(Expression part) {
+            return switch (part) {
+              case Expression.Cast cast when isColumn(cast.operand()) -> Printer.print(part);
+              case Expression.Is test when isColumn(test.operand()) -> Printer.print(part);
+              default -> isColumn(part) ? cast(part, Types.TEXT) : null;
+            };
+          }
+        });
+  }
+
+  private boolean isColumn(Expression part) {
+    return part instanceof Expression.ColumnRef(_, List<String> parts, boolean star)
+        && !star
+        && parts.equals(List.of(column.name()));
+  }
+
+  /// Built-in types go by their names in `pg_type`: `character` and `bit` would cut the value.
+  private String cast(Expression operand, SqlType to) {
+    String name =
+        to.oid() < CatalogSnapshot.FIRST_USER_ID
+            ? QuotedName.of(to.name())
+            : SystemTexts.typeName(to.declaredAs(null), List.of(), schema.snapshot());
+    return "CAST(%s AS %s)".formatted(Printer.print(operand), name);
+  }
+
+  /// Returns what the literals of a condition are read as; nothing if it cannot be bound as it is.
+  private Literals literals(Expression condition, TableDescriptor of) {
+    Literals literals = new Literals();
+    RowExpressions expressions =
+        RowExpressions.over(
+            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(of));
+    expressions.onLiteral(literals::note);
+    try {
+      var _ = expressions.condition(condition);
+      return literals;
+    } catch (SqlError _) {
+      return new Literals();
+    }
+  }
+
+  /// With another type the same text may mean a function that depends on the session.
+  private static BoundExpression immutable(BoundExpression bound, String what) {
+    if (!Immutable.is(bound)) {
+      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, IndexMaker.notImmutable(what));
+    }
+    return bound;
+  }
+
+  /// Returns the column's default: what it is made of, if that can be converted to the new type
+  /// instead. A literal is of the old type.
+  private @Nullable String defaultText() {
+    String text = column.defaultText();
+    boolean sameType = type.equals(column.sqlType());
+    if (text == null || sameType || column.generated() == ColumnDescriptor.Generated.STORED) {
+      return text;
+    }
+    boolean literal = Texts.parse(text) instanceof Expression.StringLiteral;
+    String meant = literal ? text + "::" + typeName() : text;
+    RowExpressions expressions =
+        RowExpressions.over(SystemTables.ofTexts(schema.snapshot()), schema.session(), null);
+    if (expressions.convertible(Texts.parse(meant), type, modifier) == null) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "default for column \"%s\" cannot be cast automatically to type %s"
+              .formatted(column.name(), type));
+    }
+    return TEXTS.contains(column.sqlType()) ? text : meant;
+  }
+
+  private String typeName() {
+    SqlType old = column.sqlType();
+    return old.details() == null
+        ? TypeNames.display(old, column.modifier())
+        : SystemTexts.typeName(old, List.of(), schema.snapshot());
+  }
+
+  private boolean ofColumn(List<Integer> columns) {
+    return columns.contains(column.id());
+  }
+
+  private void requireForeignKeys(TableDescriptor changed) {
+    for (ForeignKeyDescriptor key : changed.foreignKeys()) {
+      TableDescriptor parent =
+          key.table() == changed.id()
+              ? changed
+              : (TableDescriptor) schema.snapshot().find(key.table());
+      if (parent != null && (ofColumn(key.columns()) || parent.id() == changed.id())) {
+        requireCompatible(changed, parent, key);
+      }
+    }
+    for (TableDescriptor child : schema.snapshot().referring(changed.id())) {
+      for (ForeignKeyDescriptor key : child.foreignKeys()) {
+        if (child.id() != changed.id()
+            && key.table() == changed.id()
+            && ofColumn(key.referenced())) {
+          requireCompatible(child, changed, key);
+        }
+      }
+    }
+  }
+
+  private static void requireCompatible(
+      TableDescriptor child, TableDescriptor parent, ForeignKeyDescriptor key) {
+    IndexDescriptor index = parent.indexNumbered(key.index());
+    if (index != null && !index.equatesLikeColumns(parent)) {
+      throw SqlError.unsupported(
+          "a collation that disagrees with index \"%s\", which a foreign key uses,"
+              .formatted(index.name()));
+    }
+    for (int i = 0; i < key.columns().size(); i++) {
+      ColumnDescriptor own = child.columnById(key.columns().get(i));
+      ColumnDescriptor other = parent.columnById(key.referenced().get(i));
+      if (!ReferringTypes.compatible(own.sqlType(), other.sqlType())) {
+        throw ConstraintMaker.incompatibleTypes(own, other, key.name());
+      }
+    }
+  }
+
+  /// The sequence of an identity column has the column's type.
+  private void sequence() {
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table.id())) {
+      if (sequence.ownerColumn() == column.id()) {
+        schema.transaction().edit().put(SequenceMaker.retyped(sequence, type));
+      }
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.Skips;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.system.SystemTables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// `DROP`, `RENAME`, `SET SCHEMA` and `COMMENT` of types and domains.
+final class TypeEditor {
+  private final Schema schema;
+  private final EnumMaker types;
+
+  TypeEditor(Schema schema) {
+    this.schema = schema;
+    this.types = new EnumMaker(schema);
+  }
+
+  static boolean edits(ObjectKind kind) {
+    return kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN;
+  }
+
+  private static QualifiedName name(ObjectRef object) {
+    return switch (object) {
+      case ObjectRef.OfType(_, _, var type) -> type.name();
+      case ObjectRef.Named(_, _, QualifiedName name) -> name;
+      default -> throw SqlError.unsupported("this kind of type", object.at());
+    };
+  }
+
+  /// Returns the type that a statement speaks of.
+  OwnType find(ObjectRef object) {
+    QualifiedName name = name(object);
+    if (object.kind() == ObjectKind.DOMAIN) {
+      return DomainMaker.find(schema.view(), name);
+    }
+    OwnType found = schema.view().ownType(name.parts());
+    return found == null ? types.find(name) : found;
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    CatalogView before = schema.view();
+    for (ObjectRef object : drop.objects()) {
+      OwnType named = before.ownType(name(object).parts());
+      if (named != null && schema.snapshot().find(named.id()) == null) {
+        continue; // gone with an earlier one
+      }
+      if (drop.ifExists() && schema.view().type(name(object).parts()) == null) {
+        String missing =
+            "type \"%s\" does not exist".formatted(String.join(".", name(object).parts()));
+        Skips.skip(new SqlError(SqlState.UNDEFINED_OBJECT, missing), schema.session());
+        continue;
+      }
+      OwnType type = schema.view().ownType(name(object).parts());
+      if (drop.kind() == ObjectKind.DOMAIN
+          && !(type instanceof DomainDescriptor)
+          && schema.view().type(name(object).parts()) != null) {
+        throw new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "\"%s\" is not a domain".formatted(String.join(".", name(object).parts())));
+      }
+      OwnType found = type == null ? find(object) : type;
+      schema
+          .consequences()
+          .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), drop.at()));
+    }
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Removes a type.
+  ///
+  /// @param cascade whether the columns, views and domains that are of it go, too
+  void remove(OwnType type, boolean cascade, Position at) {
+    List<String> dependents =
+        new FunctionEditor(schema)
+            .removeWith(type.id(), each -> each.has(type), "type " + type.name(), cascade);
+    if (cascade) {
+      removeDependents(type, at);
+    }
+    dependents.addAll(dependents(type));
+    if (!dependents.isEmpty()) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop type %s because other objects depend on it".formatted(type.name()))
+          .withDetail(String.join("\n", dependents))
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    schema.transaction().edit().remove(type.id());
+  }
+
+  private List<String> dependents(OwnType type) {
+    List<String> dependents = new ArrayList<>();
+    String on = " depends on type " + type.name();
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
+      if (other instanceof Relation relation && reads(relation, type)) {
+        dependents.add(relation.described() + on);
+      }
+      if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
+        dependents.add("type " + domain.name() + on);
+        dependents.addAll(dependents(domain));
+      }
+      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
+        dependents.add("composite type " + composite.name() + on);
+      }
+      if (other instanceof TableDescriptor table) {
+        for (ColumnDescriptor column : table.columns()) {
+          if (type.is(column.declaredType())) {
+            dependents.add("column %s of table %s".formatted(column.name(), table.name()) + on);
+          }
+        }
+      }
+    }
+    return dependents;
+  }
+
+  private void removeDependents(OwnType type, Position at) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
+      if (schema.snapshot().find(other.id()) == null) {
+        continue; // gone with another one
+      }
+      if (other instanceof Relation relation && reads(relation, type)) {
+        new Dropper(schema).cascadeTo(relation, Set.of());
+      }
+      if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
+        schema.cascadesTo("type " + domain.name());
+        remove(domain, true, at);
+      }
+      // The whole type goes, where PostgreSQL drops only the attribute.
+      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
+        schema.cascadesTo("composite type " + composite.name());
+        remove(composite, true, at);
+      }
+    }
+    for (TableDescriptor table : schema.snapshot().having(type)) {
+      for (ColumnDescriptor column : table.columns()) {
+        if (type.is(column.declaredType())) {
+          schema.cascadesTo("column %s of table %s".formatted(column.name(), table.name()));
+          removeColumn(table, column, at);
+        }
+      }
+    }
+  }
+
+  private boolean reads(Relation relation, OwnType type) {
+    String query = relation.query();
+    boolean returns =
+        (relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is))
+            || (relation instanceof TableDescriptor table
+                && table.columns().stream().anyMatch(type::isOf));
+    return query != null && (returns || (Dependencies.names(query, type) && means(query, type)));
+  }
+
+  /// That a query has the word is not enough: anybody could drop the views of others with a type
+  /// that is called like one of their columns.
+  private boolean means(String query, OwnType type) {
+    CatalogView view = SystemTables.ofTexts(schema.snapshot());
+    return Texts.typeNames((Query) Parser.parse(query).getFirst()).stream()
+        .filter(name -> !Objects.equals(view.type(name), Catalog.BUILT_IN.type(name)))
+        .map(view::ownType)
+        .anyMatch(meant -> meant != null && meant.id() == type.id());
+  }
+
+  void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {
+    QualifiedName name =
+        new QualifiedName(at, List.of(schema.snapshot().schemaName(table.schema()), table.name()));
+    AlterAction drop = new AlterAction.DropColumn(at, false, column.name(), true);
+    var _ =
+        new TableAlterer(schema)
+            .alter(
+                new TableStatement.AlterTable(
+                    at, ObjectKind.TABLE, false, name, true, List.of(drop)));
+  }
+
+  String rename(ObjectStatement.Rename rename) {
+    OwnType type = find(rename.object());
+    if (rename.part() != null) {
+      String constraint = rename.part().name();
+      types.changed(
+          new DomainMaker(schema).renamed((DomainDescriptor) type, constraint, rename.newName()));
+    } else {
+      types.requireFree(type.schema(), rename.newName());
+      requireUnnamed(type, rename.at());
+      types.changed(type.named(type.schema(), rename.newName()));
+    }
+    return "ALTER " + rename.object().kind().words();
+  }
+
+  String move(ObjectStatement.SetSchema move, SchemaDescriptor place) {
+    OwnType type = find(move.object());
+    if (type.schema() != place.id()) {
+      types.requireFree(place.id(), type.name());
+      requireUnnamed(type, move.at());
+      types.changed(type.named(place.id(), type.name()));
+    }
+    return "ALTER " + move.object().kind().words();
+  }
+
+  String comment(ObjectRef object, @Nullable String text) {
+    schema.transaction().edit().put(find(object).commented(text));
+    return "COMMENT";
+  }
+
+  /// Expressions are kept as text, which would lose the type.
+  private void requireUnnamed(OwnType type, Position at) {
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
+      if (Dependencies.names(other, type)) {
+        throw SqlError.unsupported(
+            "renaming type \"%s\", which an expression of \"%s\" names"
+                .formatted(type.name(), other.name()),
+            at);
+      }
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.Persistence;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.UpdatableViews;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Types;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// `CREATE VIEW`.
+record ViewMaker(Schema schema) {
+  String create(TableStatement.CreateView create) {
+    Query query = create.recursive() ? recursion(create) : create.query();
+    if (create.query().changesRows()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "views must not contain data-modifying statements in WITH");
+    }
+
+    ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
+    Literals literals = new Literals();
+    List<OutputColumn> columns =
+        QueryBinder.bind(query, read, schema.session(), literals::note).columns();
+    List<String> names = Schema.names(columns, create.columns());
+    for (int i = 0; i < names.size(); i++) {
+      TableMaker.requireNoPseudoType(columns.get(i).type(), names.get(i));
+    }
+    String text = ViewQuery.text(query, literals, read, schema);
+    SchemaDescriptor place = place(create, read.readsTemporary());
+    ViewDescriptor replaced = replaced(create, place);
+    boolean checks = create.checkOption() != CheckOption.NONE;
+    if (checks && Lists.any(create.options(), each -> each.name().equals(ViewDescriptor.CHECK))) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "parameter \"check_option\" specified more than once");
+    }
+    ViewDescriptor made =
+        new ViewDescriptor(
+            replaced == null ? schema.newId() : replaced.id(),
+            place.id(),
+            create.name().last(),
+            names,
+            columns.stream().map(column -> column.type().declaredOid()).toList(),
+            columns.stream().map(OutputColumn::modifier).toList(),
+            text,
+            read.relations(),
+            read.names(),
+            Map.of(),
+            checks ? create.checkOption() : null,
+            replaced == null ? null : replaced.comment(),
+            replaced == null ? List.of() : replaced.triggers(),
+            new StoredCollations(schema).ofView(names, columns));
+    if (replaced != null) {
+      new Soundness(schema).requireReplaceable(replaced, names, columns, made.uses());
+    }
+    put(with(made, create.options(), false));
+    return "CREATE VIEW";
+  }
+
+  private SchemaDescriptor place(TableStatement.CreateView create, boolean readsTemporary) {
+    if (readsTemporary && create.persistence() != Persistence.TEMPORARY) {
+      schema.remark("view \"%s\" will be a temporary view".formatted(create.name().last()));
+    }
+    try {
+      return schema.schemaFor(
+          create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
+    } catch (SqlError e) {
+      throw e.nowhere();
+    }
+  }
+
+  /// Returns the view that the new one replaces; null if its name is free.
+  private @Nullable ViewDescriptor replaced(
+      TableStatement.CreateView create, SchemaDescriptor place) {
+    String name = create.name().last();
+    Relation there = create.orReplace() ? schema.snapshot().relation(place.id(), name) : null;
+    if (there instanceof ViewDescriptor view) {
+      return view;
+    }
+    if (there != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(name));
+    }
+    if (schema.snapshot().taken(place.id(), name)) {
+      throw Schema.taken(name);
+    }
+    return null;
+  }
+
+  /// Returns `WITH RECURSIVE name (columns) AS (query) SELECT columns FROM name`.
+  private static Query recursion(TableStatement.CreateView create) {
+    String name = create.name().last();
+    Query all =
+        (Query)
+            Parser.parse(
+                    "SELECT %s FROM %s"
+                        .formatted(
+                            String.join(", ", Lists.map(create.columns(), QuotedName::of)),
+                            QuotedName.of(name)))
+                .getFirst();
+    var itself =
+        new Query.CommonTable(
+            create.at(), name, create.columns(), null, create.query(), null, null);
+    return new Query(
+        create.at(),
+        new Query.With(create.at(), true, List.of(itself)),
+        all.body(),
+        List.of(),
+        null,
+        List.of());
+  }
+
+  /// `ALTER VIEW … SET (…)` and `RESET (…)`.
+  void alter(ViewDescriptor view, AlterAction.Options action) {
+    put(with(view, action.options(), action.reset()));
+  }
+
+  private void put(ViewDescriptor view) {
+    schema.transaction().edit().put(view);
+    String unfit =
+        view.check() == null
+            ? null
+            : UpdatableViews.unfitForChecks(
+                schema.snapshot().described(view), schema.view(), schema.session());
+    if (unfit != null) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "WITH CHECK OPTION is supported only on automatically updatable views")
+          .withHint(unfit);
+    }
+  }
+
+  private static ViewDescriptor with(ViewDescriptor view, List<Option> said, boolean reset) {
+    Map<String, Boolean> options = new HashMap<>(view.options());
+    CheckOption check = view.check();
+    for (Option option : said) {
+      String name = option.name();
+      if (name.equals(ViewDescriptor.CHECK)) {
+        check = reset ? null : check(text(option));
+      } else if (reset) {
+        options.remove(name);
+      } else if (name.equals(ViewDescriptor.BARRIER) || name.equals(ViewDescriptor.INVOKER)) {
+        options.put(
+            name,
+            (Boolean) TextFormats.read(Types.BOOL, -1, text(option), SessionContext.FOR_TEXTS));
+      } else {
+        throw new SqlError(
+            SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"%s\"".formatted(name));
+      }
+    }
+    return view.with(options, check);
+  }
+
+  private static CheckOption check(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "local" -> CheckOption.LOCAL;
+      case "cascaded" -> CheckOption.CASCADED;
+      default ->
+          throw new SqlError(
+                  SqlState.INVALID_PARAMETER_VALUE,
+                  "invalid value for enum option \"check_option\": " + text)
+              .withDetail("Valid values are \"local\" and \"cascaded\".");
+    };
+  }
+
+  static String text(Option option) {
+    return switch (option.value()) {
+      case null -> "true";
+      case Option.Word(String word) -> word;
+      case Option.Reserved(String word) -> word;
+      case Option.Text(String written) -> written;
+      case Option.Numeral(String digits) -> digits;
+      case Option.TypeValue(TypeName word) -> word.name().last();
+      default -> "";
+    };
+  }
+}

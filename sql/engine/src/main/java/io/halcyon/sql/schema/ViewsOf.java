@@ -1,0 +1,110 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.bind.ColumnsRead;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The views, materialized ones too, whose queries name a table: which of them a change of one of
+/// its columns concerns.
+///
+/// A view is kept as text, so that is found out by trying: it does not read a column if it means
+/// the same with that column hidden, however it would have got at it.
+final class ViewsOf {
+  private final Schema schema;
+  private final TableDescriptor table;
+
+  ViewsOf(Schema schema, TableDescriptor table) {
+    this.schema = schema;
+    this.table = table;
+  }
+
+  private Stream<Relation> all() {
+    return naming(schema, table);
+  }
+
+  private static Stream<Relation> naming(Schema schema, Relation table) {
+    return schema.snapshot().dependents(table.id()).stream()
+        .flatMap(each ->
+            each instanceof Relation view && view.uses().contains(table.id())
+                ? Stream.of(view)
+                : Stream.empty());
+  }
+
+  /// Returns those that read a column.
+  List<Relation> reading(ColumnDescriptor column) {
+    TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
+    return all()
+        .filter(view -> !meansTheSame(schema, view, narrowed(view, column), without))
+        .toList();
+  }
+
+  /// Returns those that name a table or view and must be spelt anew when a column of it is renamed.
+  ///
+  /// @throws SqlError 0A000 if no spelling is found in which one means the same
+  static List<Relation> respelled(
+      Schema schema, Relation before, Relation after, String name, String newName) {
+    List<String> names =
+        schema.snapshot().described(before).outputs().stream()
+            .map(OutputColumn::name)
+            .filter(each -> !each.isEmpty())
+            .toList();
+    List<Relation> changed = new ArrayList<>();
+    for (Relation view : naming(schema, before).toList()) {
+      Relation same =
+          new ViewSpellings(view, before.id())
+              .renaming(names, name, newName)
+              .map(view::saying)
+              .filter(each -> meansTheSame(schema, view, each, after))
+              .findFirst()
+              .orElseThrow(() ->
+                  SqlError.unsupported(
+                          "to rename \"%s\", which would confuse %s,"
+                              .formatted(name, view.described()))
+                      .withHint("Drop the view and recreate it afterwards."));
+      if (!same.equals(view)) {
+        changed.add(same);
+      }
+    }
+    return changed;
+  }
+
+  /// Tells them that a column goes which none reads: each knows how many of the first it sees.
+  void dropping(ColumnDescriptor column) {
+    all().forEach(view -> schema.transaction().edit().put((Descriptor) narrowed(view, column)));
+  }
+
+  private Relation narrowed(Relation view, ColumnDescriptor column) {
+    int place = table.columns().stream().filter(each -> !each.hidden()).toList().indexOf(column);
+    return view.saying(new ViewSpellings(view, table.id()).without(place))
+        .finding(found ->
+            found.id() == table.id() && place < found.columns()
+                ? new Relation.Found(found.id(), found.columns() - 1)
+                : found);
+  }
+
+  private static boolean meansTheSame(Schema schema, Relation view, Relation then, Relation other) {
+    CatalogSnapshot catalog = schema.snapshot().with(List.of((Descriptor) other), List.of());
+    Soundness binder = new Soundness(schema);
+    BoundQuery now;
+    try {
+      now = binder.bind(view, schema.snapshot());
+    } catch (SqlError e) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot tell which columns %s reads".formatted(view.described()))
+          .withDetail("Its query fails with: " + e.message())
+          .withHint("Set search_path as it was when the view was created.");
+    }
+    return ColumnsRead.same(() -> now, () -> binder.bind(then, catalog));
+  }
+}

@@ -1,0 +1,66 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// PostgreSQL's bounds on the columns of relations and indexes (its manual, appendix K), so that
+/// what is created here can be restored there. What is already wider stays, but cannot grow.
+/// Stateless.
+final class Widths {
+  static final int COLUMNS_MAX = 1_600;
+  private static final int INDEX_COLUMNS_MAX = 32;
+
+  private Widths() {}
+
+  /// @throws SqlError 54011 if a statement has made something too wide
+  static void requireSince(List<Difference> differences) {
+    for (Difference each : differences) {
+      if (columns(each.now()) > columns(each.old())) {
+        requireColumns(columns(each.now()));
+      }
+      if (each.now() instanceof TableDescriptor table && table.nextColumn() > RowVersions.FIELD) {
+        throw new SqlError(
+            SqlState.TOO_MANY_COLUMNS,
+            "table \"%s\" has used up its column numbers".formatted(table.name()));
+      }
+      if (widestIndex(each.now()) > Math.max(INDEX_COLUMNS_MAX, widestIndex(each.old()))) {
+        throw new SqlError(
+            SqlState.TOO_MANY_COLUMNS,
+            "cannot use more than %d columns in an index".formatted(INDEX_COLUMNS_MAX));
+      }
+    }
+  }
+
+  /// @throws SqlError 54011 if no table or view can have so many
+  static void requireColumns(int count) {
+    if (count > COLUMNS_MAX) {
+      throw new SqlError(
+          SqlState.TOO_MANY_COLUMNS, "tables can have at most %d columns".formatted(COLUMNS_MAX));
+    }
+  }
+
+  private static int columns(@Nullable Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table -> Lists.filter(table.columns(), each -> !each.hidden()).size();
+      case ViewDescriptor view -> view.columns().size();
+      case null, default -> 0;
+    };
+  }
+
+  private static int widestIndex(@Nullable Descriptor object) {
+    return object instanceof TableDescriptor table
+        ? table.indexes().stream()
+            .mapToInt(index -> index.parts().size() + index.include().size())
+            .max()
+            .orElse(0)
+        : 0;
+  }
+}

@@ -1,0 +1,27 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.FieldCoercion;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.value.Row;
+import org.jspecify.annotations.Nullable;
+
+/// Fits fields by binding and evaluating their casts and the checks of their domains.
+public final class BindingFieldCoercion implements FieldCoercion {
+  @Override
+  public Object applyModifier(TypeDetails.Field field, Object value) {
+    return Fitted.to(field.type(), field.modifier(), value, SessionContext.FOR_TEXTS);
+  }
+
+  @Override
+  public @Nullable Object toField(
+      TypeDetails.Field field, @Nullable Object value, SessionContext session) {
+    return Fitted.to(field, value, session);
+  }
+
+  @Override
+  public Row toRowType(Row row, SqlType type, SessionContext session) {
+    return Fitted.assigned(row, type, session);
+  }
+}

@@ -1,0 +1,385 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Coercibility;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Has the engine work out the expressions and run the SQL of a `DO`, a function or a procedure,
+/// and puts what they give into its variables. Each is bound whenever it is run, with the variables
+/// as constants. Owned by the session's thread.
+final class BlockQueries {
+  private final BlockHost host;
+  private final SqlSession session;
+  private final Variables variables;
+  private final Map<String, List<Statement>> parsed;
+
+  /// @param parsed where the texts of the body are kept once they have been read
+  BlockQueries(BlockHost host, Variables variables, Map<String, List<Statement>> parsed) {
+    this.host = host;
+    this.session = host.session();
+    this.variables = variables;
+    this.parsed = parsed;
+  }
+
+  /// A value with its type.
+  record Typed(SqlType type, @Nullable Object value) {}
+
+  /// What a statement has come to.
+  ///
+  /// @param count of the rows that it has returned or changed; -1 if it is not about rows
+  /// @param first null if it has returned none
+  /// @param changes whether it is one that changes rows
+  record Result(List<OutputColumn> columns, @Nullable Batch first, long count, boolean changes) {
+    static final Result NONE = new Result(List.of(), null, -1, false);
+
+    boolean returnsRows() {
+      return !columns.isEmpty();
+    }
+  }
+
+  /// Returns the columns of a query, without running it.
+  List<OutputColumn> columns(String query) {
+    return session.engine().prepare(only(query), List.of(), session.context(variables)).columns();
+  }
+
+  /// Returns the statements of a text that stands in the body.
+  List<Statement> statements(String sql) {
+    return parsed.computeIfAbsent(sql, _ -> Scripts.parse(sql).statements());
+  }
+
+  private List<Statement> statements(Step.Source source) {
+    return source.dynamic() ? Scripts.parse(sql(source)).statements() : statements(source.text());
+  }
+
+  Statement only(String sql) {
+    return only(statements(sql));
+  }
+
+  private static Statement only(List<Statement> statements) {
+    if (statements.size() != 1) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION, "cannot open multi-query plan as cursor");
+    }
+    return statements.getFirst();
+  }
+
+  /// Returns the value of an expression, which may go on as a select list does.
+  Typed value(String expression) {
+    if (variables.named(expression) instanceof Variables.Single variable) {
+      return variable.typed();
+    }
+    Result result = run(only("SELECT " + expression), List.of(), true);
+    if (result.columns().size() != 1) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "query returned %d columns".formatted(result.columns().size()));
+    }
+    if (result.count() > 1) {
+      throw new SqlError(SqlState.CARDINALITY_VIOLATION, "query returned more than one row");
+    }
+    return cell(result.columns(), result.first(), 0, 0);
+  }
+
+  @Nullable Object value(String expression, SqlType type) {
+    return converted(value(expression), type, -1);
+  }
+
+  boolean holds(String condition) {
+    return Boolean.TRUE.equals(value(condition, Types.BOOL));
+  }
+
+  /// Returns a value as a client would be sent it.
+  @Nullable String text(String expression) {
+    Typed typed = value(expression);
+    Object value = typed.value();
+    return value == null ? null : TextFormats.write(typed.type(), value, session.context());
+  }
+
+  /// Runs SQL to its end; of several statements the last counts.
+  Result run(Step.Source source) {
+    List<Statement> statements = statements(source);
+    List<Typed> using = source.using().stream().map(this::value).toList();
+    Result result = Result.NONE;
+    for (Statement statement : statements) {
+      result = run(statement, using, !source.dynamic());
+    }
+    return result;
+  }
+
+  /// Runs a statement; a query only for its first rows, so that the others have no effects.
+  Result first(Step.Source source, int rows) {
+    Statement statement = only(statements(source));
+    return run(
+        statement instanceof Query query ? query.limitedByDefault(rows) : statement,
+        List.of(),
+        true);
+  }
+
+  /// Opens the rows of a query.
+  Rows open(Step.Source source) {
+    return opened(source).rows();
+  }
+
+  /// Rows that may outlast the variables whose values their query has.
+  ///
+  /// @param bytes of those, and of its text if that was put together
+  record Opened(Rows rows, long bytes) {}
+
+  Opened opened(Step.Source source) {
+    String made = source.dynamic() ? sql(source) : null;
+    Statement query =
+        only(made == null ? statements(source.text()) : Scripts.parse(made).statements());
+    if (!returnsRows(query)) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION,
+          query instanceof SessionStatement.Execute
+              ? "cannot open EXECUTE query as cursor"
+              : "cannot open a statement that returns no rows as cursor");
+    }
+    List<Typed> using = source.using().stream().map(this::value).toList();
+    long before = variables.boundBytes();
+    Rows rows = open(query, using, made == null);
+    long given = using.stream().mapToLong(each -> Footprint.ofOne(each.value())).sum();
+    return new Opened(
+        rows,
+        given + (made == null ? variables.boundBytes() - before : PreparedMemory.estimate(made)));
+  }
+
+  private boolean returnsRows(Statement statement) {
+    return switch (statement) {
+      case Query _, MaintenanceStatement.Explain _ -> true;
+      case SessionStatement.Execute execute -> returnsRows(session.named().statementOf(execute));
+      case DataStatement.Insert insert -> !insert.returning().isEmpty();
+      case DataStatement.Update update -> !update.returning().isEmpty();
+      case DataStatement.Delete delete -> !delete.returning().isEmpty();
+      default -> false;
+    };
+  }
+
+  private String sql(Step.Source source) {
+    String sql = text(source.text());
+    if (sql == null) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
+    }
+    return sql;
+  }
+
+  Result run(Statement statement, List<Typed> using, boolean withVariables) {
+    if (statement instanceof SessionStatement.Set
+        || statement instanceof SessionStatement.Reset
+        || statement instanceof SessionStatement.SetConstraints
+        || statement instanceof SessionStatement.Notify) {
+      new SessionStatements(session, host.client()).runWithin((SessionStatement) statement);
+      return Result.NONE;
+    }
+    if (statement instanceof RoutineStatement.CallProcedure call) {
+      return host.atomically(
+          () -> ProcedureCall.of(call, host, using, withVariables ? variables : null).run());
+    }
+    try (Rows rows = open(statement, using, withVariables)) {
+      Batch first = rows.next();
+      long count = 0;
+      for (Batch batch = first; batch != null; batch = rows.next()) {
+        count += batch.size();
+      }
+      Client client = host.client();
+      if (client != null) {
+        session.tellNotices(client);
+      }
+      String tag = rows.tag(count);
+      String last = tag.substring(tag.lastIndexOf(' ') + 1);
+      long told = last.matches("[0-9]+") ? Long.parseLong(last) : -1;
+      return new Result(
+          rows.columns(), first, first == null ? told : count, statement instanceof DataStatement);
+    }
+  }
+
+  Rows open(Statement statement, List<Typed> using, boolean withVariables) {
+    if (NamedStatements.executes(statement)) {
+      Runs.Filled filled = session.named().filled(statement);
+      return session.engine().execute(filled.prepared(), filled.parameters(), session.context());
+    }
+    if (OwnStatements.isOne(statement)) {
+      throw SqlError.unsupported("this statement in DO or a function");
+    }
+    // What is kept in the catalog as text must not depend on them.
+    boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
+    SessionContext context =
+        session.context(lasting ? null : withVariables ? variables : variables.onlyTables());
+    Prepared prepared = prepare(session.engine(), statement, using, context);
+    return session.engine().execute(prepared, using.stream().map(Typed::value).toArray(), context);
+  }
+
+  /// @throws SqlError 42P02 if the statement has more parameters than are given
+  static Prepared prepare(
+      EngineSession engine, Statement statement, List<Typed> using, SessionContext context) {
+    Prepared prepared =
+        engine.prepare(statement, using.stream().map(Typed::type).toList(), context);
+    if (prepared.parameters().size() > using.size()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (using.size() + 1));
+    }
+    List<SqlType> given = Lists.map(using, Typed::type);
+    List<SqlType> held = new ArrayList<>(given);
+    for (int i = 0; i < prepared.parameters().size(); i++) {
+      held.set(i, asHeld(given.get(i), prepared.parameters().get(i)));
+    }
+    return held.equals(given) ? prepared : engine.prepare(statement, held, context);
+  }
+
+  /// A row that was made before its type was altered has its fields in their old places.
+  private static SqlType asHeld(SqlType was, SqlType now) {
+    return was.isComposite() && !was.hasFieldsOf(now) ? Types.RECORD.withFields(was.fields()) : was;
+  }
+
+  private static Typed cell(List<OutputColumn> columns, @Nullable Batch rows, int row, int column) {
+    if (column >= columns.size()) {
+      return new Typed(Types.TEXT, null);
+    }
+    return new Typed(
+        columns.get(column).type(), rows == null ? null : rows.columns().get(column).get(row));
+  }
+
+  /// Puts a row into variables, or into the fields of one; those that are too many get NULL.
+  ///
+  /// @param rows null for a row of NULLs
+  void assign(
+      List<List<String>> targets, List<OutputColumn> columns, @Nullable Batch rows, int row) {
+    List<? extends Variables.Variable> takers = targets.stream().map(variables::target).toList();
+    if (takers.size() == 1 && takers.getFirst() instanceof Variables.Composite composite) {
+      takers = variables.fieldsFor(composite, Types.RECORD, columns);
+    }
+    for (int i = 0; i < takers.size(); i++) {
+      assign(takers.get(i), cell(columns, rows, row, i));
+    }
+  }
+
+  void assign(Variables.Variable target, Typed value) {
+    switch (target) {
+      case Variables.Single single -> assignSingle(single, value);
+      case Variables.Composite composite -> assignFields(composite, value.type(), value.value());
+    }
+  }
+
+  /// Puts a value into one variable, or the fields of a row into several.
+  void spread(List<Variables.Variable> targets, Typed value) {
+    if (targets.size() == 1) {
+      assign(targets.getFirst(), value);
+      return;
+    }
+    if (!value.type().isRow()) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a row variable");
+    }
+    for (int i = 0; i < targets.size(); i++) {
+      assign(
+          targets.get(i),
+          value.value() instanceof Row row && i < row.values().length
+              ? new Typed(row.types().get(i), row.values()[i])
+              : new Typed(Types.TEXT, null));
+    }
+  }
+
+  private void assignFields(Variables.Composite target, SqlType type, @Nullable Object value) {
+    if (value instanceof String text && target.fixed && target.named.isComposite()) {
+      assignFields(
+          target, target.type(), TextFormats.read(target.type(), -1, text, session.context()));
+      return;
+    }
+    if (value != null && !(value instanceof Row)) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
+    }
+    if (!(value instanceof Row row)) {
+      variables.setNull(target);
+      return;
+    }
+    List<OutputColumn> columns = new ArrayList<>();
+    for (int i = 0; i < row.types().size(); i++) {
+      columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
+    }
+    Batch one = Batches.of(List.<@Nullable Object[]>of(row.values()), columns);
+    List<Variables.Single> fields = variables.fieldsFor(target, type, columns);
+    for (int i = 0; i < fields.size(); i++) {
+      assignSingle(fields.get(i), cell(columns, one, 0, i));
+    }
+  }
+
+  private void assignSingle(Variables.Single target, Typed value) {
+    OutputColumn column = target.column;
+    if (target.constant) {
+      throw new SqlError(
+          SqlState.ERROR_IN_ASSIGNMENT,
+          "variable \"%s\" is declared CONSTANT".formatted(column.name()));
+    }
+    if (target.notNull && value.value() == null) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED,
+          "null value cannot be assigned to variable \"%s\" declared NOT NULL"
+              .formatted(column.name()));
+    }
+    variables.set(target, converted(value, column.type(), column.modifier()));
+  }
+
+  /// Converts as for storing, or else by way of text (PostgreSQL manual, 43.5.1).
+  @Nullable Object converted(Typed given, SqlType type, int modifier) {
+    SqlType plain = type.declaredAs(null);
+    SessionContext context = session.context();
+    Object value = given.value();
+    if (value != null && !given.type().equals(plain)) {
+      value =
+          Coercibility.possible(given.type(), plain, Cast.Context.ASSIGNMENT)
+              ? cast(given, plain)
+              : ClientParameters.value(
+                  plain, TextFormats.write(given.type(), value, context), session);
+    }
+    value = value == null ? null : Fitted.to(plain, modifier, value, context);
+    boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();
+    return checked ? value : cast(new Typed(plain, value), type);
+  }
+
+  private @Nullable Object cast(Typed given, SqlType type) {
+    String name =
+        session.consult(
+            context -> String.valueOf(context.services().typeName(type.declaredOid(), -1)));
+    Result result = run(only("SELECT $1::" + name), List.of(given), false);
+    return cell(result.columns(), result.first(), 0, 0).value();
+  }
+
+  BlockHost host() {
+    return host;
+  }
+
+  Variables variables() {
+    return variables;
+  }
+}

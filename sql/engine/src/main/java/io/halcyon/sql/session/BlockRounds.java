@@ -1,0 +1,145 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.SqlArray;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// The rounds of a loop in a `DO`. Owned by the session's thread.
+interface BlockRounds extends AutoCloseable {
+  /// Sets the loop's variables for one more round; returns false if there is none.
+  boolean next();
+
+  @Override
+  default void close() {}
+
+  /// Begins a loop; a variable of its own is declared.
+  static BlockRounds of(Step.Rounds rounds, BlockQueries queries, Variables variables) {
+    return switch (rounds) {
+      case Step.While(String condition) -> () -> condition == null || queries.holds(condition);
+      case Step.Range range -> counting(range, queries, variables);
+      case Step.OverElements over -> elements(over, queries, variables);
+      case Step.OverCursor over -> new BlockCursors(queries).rounds(over);
+      case Step.OverRows over -> new OfRows(over, queries);
+    };
+  }
+
+  private static BlockRounds counting(Step.Range range, BlockQueries queries, Variables variables) {
+    long from = number(range.from(), "lower bound", queries);
+    long to = number(range.to(), "upper bound", queries);
+    long by = number(range.by(), "BY value", queries);
+    if (by <= 0) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "BY value of FOR loop must be greater than zero");
+    }
+    long step = range.reverse() ? -by : by;
+    Variables.Single counter = variables.declare(range.name(), Types.INT4, null);
+    return each(
+        LongStream.iterate(from, at -> range.reverse() ? at >= to : at <= to, at -> at + step)
+            .iterator(),
+        at -> variables.set(counter, Math.toIntExact(at)));
+  }
+
+  private static int number(String expression, String what, BlockQueries queries) {
+    if (queries.value(expression, Types.INT4) instanceof Integer number) {
+      return number;
+    }
+    throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, what + " of FOR loop cannot be null");
+  }
+
+  private static BlockRounds elements(
+      Step.OverElements over, BlockQueries queries, Variables variables) {
+    BlockQueries.Typed given = queries.value(over.array());
+    if (given.value() == null) {
+      throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "FOREACH expression must not be null");
+    }
+    if (!(given.value() instanceof SqlArray array)) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "FOREACH expression must yield an array, not type " + given.type());
+    }
+    // Nobody can name it, but it takes memory.
+    var _ = variables.declare("", given.type(), array);
+    List<Variables.Variable> targets = Lists.map(over.targets(), variables::target);
+    if (over.dimensions() > array.dimensions()) {
+      throw new SqlError(
+          SqlState.ARRAY_SUBSCRIPT_ERROR,
+          "slice dimension (%d) is out of the valid range 0..%d"
+              .formatted(over.dimensions(), array.dimensions()));
+    }
+    if (over.dimensions() > 0) {
+      return each(
+          array.slices(over.dimensions()).iterator(),
+          slice ->
+              queries.spread(
+                  targets, new BlockQueries.Typed(given.type().declaredAs(null), slice)));
+    }
+    return each(
+        IntStream.range(0, array.elements().length).iterator(),
+        at ->
+            queries.spread(
+                targets, new BlockQueries.Typed(array.elementType(), array.elements()[at])));
+  }
+
+  private static <T> BlockRounds each(Iterator<T> values, Consumer<T> round) {
+    return () -> {
+      boolean more = values.hasNext();
+      if (more) {
+        round.accept(values.next());
+      }
+      return more;
+    };
+  }
+
+  /// Goes through the rows of a query as a cursor does.
+  final class OfRows implements BlockRounds {
+    /// A loop that is left early has locked at most so many rows ahead, as in PostgreSQL.
+    private static final int FIRST_ROWS = 10;
+
+    private static final int MORE_ROWS = 50;
+
+    private final List<List<String>> targets;
+    private final BlockQueries queries;
+    private final Rows rows;
+    private final Runnable over;
+    private @Nullable Batch batch;
+    private int row;
+
+    OfRows(Step.OverRows over, BlockQueries queries) {
+      this.targets = over.targets();
+      this.queries = queries;
+      this.rows = queries.open(over.source());
+      this.over = queries.host().loopsOver(rows);
+    }
+
+    @Override
+    public boolean next() {
+      boolean first = batch == null;
+      if (batch == null || ++row == batch.size()) {
+        batch = rows.next(first ? FIRST_ROWS : MORE_ROWS);
+        row = 0;
+      }
+      // Without any rows the variables become NULL; else they keep the last.
+      if (batch != null || first) {
+        queries.assign(targets, rows.columns(), batch, row);
+      }
+      return batch != null;
+    }
+
+    @Override
+    public void close() {
+      over.run();
+      rows.close();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// Parameters as clients send them: types by their OIDs, values as texts. Stateless.
+public final class ClientParameters {
+  private ClientParameters() {}
+
+  /// Returns the type of an OID: `unknown` for 0, and for a domain the type below.
+  ///
+  /// @throws SqlError 42704 if there is none
+  public static SqlType type(int oid, SqlSession session) {
+    SqlType builtIn = oid == 0 ? Types.UNKNOWN : Types.find(oid);
+    return builtIn == null ? session.consult(context -> own(oid, context)) : builtIn;
+  }
+
+  /// Returns the OIDs that describe parameters. A type of a user's that the client declared keeps
+  /// its OID, though a domain is read as the type below: drivers refuse any other answer.
+  public static List<Integer> described(List<Integer> declared, List<SqlType> resolved) {
+    List<Integer> oids = new ArrayList<>();
+    for (SqlType type : resolved) {
+      int asked = oids.size() < declared.size() ? declared.get(oids.size()) : 0;
+      boolean ofUser = asked != 0 && Types.find(asked) == null;
+      int found = type.equals(Types.UNKNOWN) ? 0 : type.oid();
+      oids.add(ofUser ? asked : found);
+    }
+    return List.copyOf(oids);
+  }
+
+  private static SqlType own(int oid, SessionContext context) {
+    SqlType type = context.services().findType(oid);
+    if (type == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT,
+          "type with OID %s does not exist".formatted(Integer.toUnsignedString(oid)));
+    }
+    return type.declaredAs(null);
+  }
+
+  /// Returns the value that a text means. A name, as for `nextval($1)`, is looked up now.
+  ///
+  /// @throws SqlError if it means none
+  public static Object value(SqlType type, String text, SqlSession session) {
+    return Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)
+        ? session.consult(context -> TextFormats.read(type, -1, text, context))
+        : TextFormats.read(type, -1, text, session.context());
+  }
+
+  /// Reads a value for a statement that may have been prepared before its type was altered.
+  public static Object byCurrentType(
+      SqlType type, SqlSession session, Function<SqlType, Object> reader) {
+    return type.isAlterable()
+        ? session.consult(context -> {
+          SqlType current = own(type.oid(), context);
+          Object value = reader.apply(current);
+          Fitted.requireFields(current, value, context);
+          return value;
+        })
+        : reader.apply(type);
+  }
+}

@@ -1,0 +1,234 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.copy.BinaryCopyReader;
+import io.halcyon.sql.copy.CopyFormat;
+import io.halcyon.sql.copy.CopyReader;
+import io.halcyon.sql.copy.Forced;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.statement.RowSink;
+import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The data of one `COPY FROM`: reads it from the client, converts its fields and gives them to the
+/// table in batches. An error names the line on which its row begins. Owned by the session's
+/// thread.
+final class CopyFrom {
+  private static final int BATCH_BYTES_MAX = 4 << 20;
+  private static final int SHOWN_CHARS_MAX = 100;
+
+  private final SqlSession session;
+  private final Client client;
+  private final SessionContext context;
+  private final CopyFormat format;
+  private final RowSink sink;
+  private final String table;
+  private final List<OutputColumn> columns;
+  private final List<@Nullable Object[]> rows = new ArrayList<>();
+  private final long[] lines = new long[Batch.ROWS];
+  // For each column; made for each batch, since their memory budget is never released.
+  private List<UnaryOperator<Object>> modifiers = List.of();
+  private long bytes;
+
+  CopyFrom(SqlSession session, Client client, CopyFormat format, RowSink sink, String table) {
+    this.session = session;
+    this.client = client;
+    this.context = session.context();
+    this.format = format;
+    this.sink = sink;
+    this.table = table;
+    this.columns = sink.columns();
+  }
+
+  /// @return how many rows were inserted
+  long run(Forced forced) {
+    client.copyIn(columns.size(), format.binary());
+    if (format.binary()) {
+      readBinary();
+    } else {
+      readText(forced);
+    }
+    flush();
+    return sink.finish();
+  }
+
+  private void readBinary() {
+    BinaryCopyReader reader = new BinaryCopyReader(client::copyData, columns.size());
+    for (long number = 1; ; number++) {
+      List<byte @Nullable []> row;
+      try {
+        row = reader.row();
+      } catch (SqlError e) {
+        throw e.withContext(place(number));
+      }
+      if (row == null) {
+        return;
+      }
+      add(row, number);
+    }
+  }
+
+  private void readText(Forced forced) {
+    CopyReader reader =
+        new CopyReader(
+            format,
+            forced,
+            new CopyReader.Rows() {
+              @Override
+              public void header(List<@Nullable String> names) {
+                requireNames(names);
+              }
+
+              @Override
+              public void row(List<@Nullable String> fields, long line) {
+                add(fields, line);
+              }
+            },
+            (error, line) -> error.withContext(place(line)));
+    for (byte[] piece = client.copyData(); piece != null; piece = client.copyData()) {
+      reader.add(piece);
+    }
+    reader.finish();
+    if (reader.skippedMark()) {
+      tell("NOTICE", "the byte-order mark at the start of the COPY data was skipped");
+    }
+    if (reader.ignoredFrom() > 0) {
+      tell(
+          "WARNING",
+          "COPY data from line %d on was ignored: it follows the end-of-data marker \\."
+              .formatted(reader.ignoredFrom()));
+    }
+  }
+
+  private void tell(String severity, String message) {
+    session
+        .settings()
+        .notice(client, severity, new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  }
+
+  private void requireNames(List<@Nullable String> names) {
+    if (names.size() != columns.size()) {
+      throw malformed(
+          "wrong number of fields in header line: got %d, expected %d"
+              .formatted(names.size(), columns.size()),
+          names,
+          1);
+    }
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      if (!columns.get(i).name().equals(name)) {
+        String got =
+            name == null ? "null value (\"" + format.nullText() + "\")" : "\"" + name + "\"";
+        throw malformed(
+            "column name mismatch in header line field %d: got %s, expected \"%s\""
+                .formatted(i + 1, got, columns.get(i).name()),
+            names,
+            1);
+      }
+    }
+  }
+
+  /// @param fields each a text, the bytes of the binary format, or null
+  private void add(List<?> fields, long line) {
+    if (fields.size() > columns.size() && !(columns.isEmpty() && isEmptyLine(fields))) {
+      throw malformed("extra data after last expected column", fields, line);
+    }
+    if (fields.size() < columns.size()) {
+      throw malformed(
+          "missing data for column \"%s\"".formatted(columns.get(fields.size()).name()),
+          fields,
+          line);
+    }
+    if (rows.isEmpty()) {
+      modifiers =
+          columns.stream()
+              .map(each -> Fitted.compiled(each.type(), each.modifier(), context))
+              .toList();
+    }
+    @Nullable Object[] row = new @Nullable Object[columns.size()];
+    for (int i = 0; i < row.length; i++) {
+      Object field = fields.get(i);
+      row[i] = field == null ? null : value(i, field, line);
+    }
+    lines[rows.size()] = line;
+    rows.add(row);
+    if (rows.size() == Batch.ROWS || bytes >= BATCH_BYTES_MAX) {
+      flush();
+    }
+  }
+
+  private Object value(int index, Object field, long line) {
+    OutputColumn column = columns.get(index);
+    SqlType type = column.type();
+    try {
+      Object read;
+      if (field instanceof String text) {
+        bytes += text.length();
+        read = TextFormats.read(type, column.modifier(), text, context);
+      } else {
+        bytes += ((byte[]) field).length;
+        read = BinaryFormats.read(type, (byte[]) field, format.encoding());
+      }
+      return modifiers.get(index).apply(read);
+    } catch (SqlError e) {
+      String shown = field instanceof String text ? ": \"" + shortened(text) + "\"" : "";
+      throw e.withContext(place(line) + ", column " + column.name() + shown);
+    }
+  }
+
+  private void flush() {
+    if (rows.isEmpty()) {
+      return;
+    }
+    Batch batch = Batches.of(rows, columns);
+    long[] ofBatch = Arrays.copyOf(lines, rows.size());
+    rows.clear();
+    bytes = 0;
+    sink.add(batch, row -> place(ofBatch[row]));
+  }
+
+  private String place(long line) {
+    return "COPY " + table + ", line " + line;
+  }
+
+  /// Returns the error of a line with the wrong fields, with the likely cause.
+  private SqlError malformed(String message, List<?> fields, long line) {
+    SqlError error = new SqlError(SqlState.BAD_COPY_FILE_FORMAT, message).withContext(place(line));
+    if (isEmptyLine(fields)) {
+      return error.withHint("The line is empty. Remove it.");
+    }
+    for (char other : new char[] {';', '\t', ',', '|'}) {
+      if (other != format.delimiter()
+          && fields.size() < columns.size()
+          && Lists.any(fields, field -> field instanceof String text && text.indexOf(other) >= 0)) {
+        return error.withHint(
+            "The fields may have another separator. Try DELIMITER %s."
+                .formatted(other == '\t' ? "E'\\t'" : "'" + other + "'"));
+      }
+    }
+    return error;
+  }
+
+  private boolean isEmptyLine(List<?> fields) {
+    return fields.size() == 1
+        && (fields.getFirst() == null ? format.nullText() : fields.getFirst()).equals("");
+  }
+
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= SHOWN_CHARS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS_MAX)) + "...";
+  }
+}

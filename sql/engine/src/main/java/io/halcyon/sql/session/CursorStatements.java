@@ -1,0 +1,209 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionServices.NamedCursor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A session's cursors, and the statements about them. Owned by its thread.
+final class CursorStatements {
+  /// What the operators of a small query take while it is open.
+  private static final int CURSOR_BYTES = 8 << 10;
+
+  private record Declared(NamedCursor named, FetchedRows rows) {}
+
+  private final SqlSession session;
+  private final KeptByName<Declared> cursors;
+  private Function<String, @Nullable Cursor> portals = _ -> null;
+  private long unnamed;
+
+  CursorStatements(SqlSession session, PreparedMemory memory) {
+    this.cursors = new KeptByName<>(memory);
+    this.session = session;
+  }
+
+  void fetchAlsoFrom(Function<String, @Nullable Cursor> ofProtocol) {
+    portals = ofProtocol;
+  }
+
+  boolean isEmpty() {
+    return !cursors.any(declared -> declared.rows().isOpen());
+  }
+
+  List<NamedCursor> list() {
+    return cursors
+        .values()
+        .filter(declared -> declared.rows().isOpen())
+        .map(Declared::named)
+        .toList();
+  }
+
+  /// Returns the columns of a cursor; null if there is no such cursor.
+  @Nullable List<OutputColumn> columns(String name) {
+    FetchedRows rows = rows(name);
+    return rows == null ? null : rows.columns();
+  }
+
+  private @Nullable FetchedRows rows(String name) {
+    FetchedRows declared = find(name);
+    if (declared != null) {
+      return declared;
+    }
+    Cursor portal = portals.apply(name);
+    return portal == null ? null : new FetchedRows(portal, null);
+  }
+
+  /// @param types of the parameters of its query, if a protocol has given it any
+  void declare(
+      SessionStatement.DeclareCursor declare,
+      List<SqlType> types,
+      @Nullable Object[] parameters,
+      Client client) {
+    boolean scrolls = declare.options().contains("SCROLL");
+    if (declare.options().contains("BINARY")) {
+      throw SqlError.unsupported("a BINARY cursor", declare.at());
+    }
+    if (scrolls && declare.options().contains("NO SCROLL")) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION, "cannot specify both SCROLL and NO SCROLL");
+    }
+    if (session.state() != SqlSession.State.BLOCK && !declare.hold()) {
+      throw new SqlError(
+          SqlState.NO_ACTIVE_SQL_TRANSACTION,
+          "DECLARE CURSOR can only be used in transaction blocks");
+    }
+    if (find(declare.name()) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists".formatted(declare.name()));
+    }
+    if (declare.query().changesRows()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "DECLARE CURSOR must not contain data-modifying statements in WITH");
+    }
+    session.beginImplicit();
+    Prepared prepared = session.engine().prepare(declare.query(), types, session.context());
+    Rows rows = session.open(new Runs.Filled(prepared, parameters, false));
+    rows.takeSnapshot();
+    if (declare.hold()) {
+      rows.hold();
+    }
+    NamedCursor named =
+        new NamedCursor(
+            declare.name(),
+            Printer.print(declare),
+            session.statementMicros(),
+            declare.hold(),
+            scrolls);
+    add(named, rows, Footprint.of(parameters));
+    client.done("DECLARE CURSOR");
+  }
+
+  /// Opens one for PL/pgSQL.
+  void open(String name, String query, boolean scrolls, Supplier<BlockQueries.Opened> opener) {
+    requireFree(name);
+    BlockQueries.Opened opened = opener.get();
+    try {
+      // A function that the query calls may have taken the name.
+      requireFree(name);
+    } catch (SqlError e) {
+      opened.rows().close();
+      throw e;
+    }
+    add(
+        new NamedCursor(name, query, session.statementMicros(), false, scrolls),
+        opened.rows(),
+        opened.bytes());
+  }
+
+  private void requireFree(String name) {
+    if (rows(name) != null) {
+      throw new SqlError(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already in use".formatted(name));
+    }
+  }
+
+  /// @param bytes of the values that its query was given
+  private void add(NamedCursor named, Rows rows, long bytes) {
+    long size =
+        CURSOR_BYTES
+            + Footprint.ofOne(named.name())
+            + PreparedMemory.estimate(named.text())
+            + bytes;
+    try {
+      ReadRows kept = named.scrolls() ? new ReadRows(rows.columns(), rows.room()) : null;
+      cursors.put(named.name(), new Declared(named, new FetchedRows(new Cursor(rows), kept)), size);
+    } catch (SqlError e) {
+      rows.close();
+      throw e;
+    }
+  }
+
+  String newName() {
+    return "<unnamed portal %d>".formatted(++unnamed);
+  }
+
+  /// Returns one that is not a portal of the protocol.
+  ///
+  /// @throws SqlError 34000 if there is none
+  FetchedRows declared(String name) {
+    FetchedRows declared = find(name);
+    if (declared == null) {
+      throw unknown(name);
+    }
+    return declared;
+  }
+
+  /// One that has been closed may not have been forgotten yet.
+  private @Nullable FetchedRows find(String name) {
+    Declared declared = cursors.get(name);
+    return declared != null && declared.rows().isOpen() ? declared.rows() : null;
+  }
+
+  void fetch(SessionStatement.Fetch fetch, Client client) {
+    FetchedRows cursor = rows(fetch.cursor());
+    if (cursor == null) {
+      throw unknown(fetch.cursor());
+    }
+    session.beginImplicit();
+    if (fetch.move()) {
+      client.done("MOVE " + cursor.fetch(fetch, _ -> {}));
+    } else {
+      client.columns(cursor.columns());
+      client.done("FETCH " + cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows)));
+    }
+  }
+
+  private static SqlError unknown(String name) {
+    return new SqlError(
+        SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
+  }
+
+  /// @param name null for all
+  void close(@Nullable String name) {
+    if (name == null) {
+      cursors.clear().forEach(declared -> declared.rows().close());
+    } else {
+      FetchedRows rows = declared(name);
+      rows.requireUnused(name);
+      rows.close();
+      var _ = cursors.remove(name);
+    }
+  }
+
+  /// Forgets those that have ended with their transaction or savepoint.
+  void forgetClosed() {
+    cursors.removeIf(declared -> !declared.rows().isOpen());
+  }
+}

@@ -1,0 +1,191 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Coercibility;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers what one call of a function returns, as values of its columns' types. Owned by the
+/// session's thread.
+final class FunctionResult {
+  private final List<OutputColumn> columns;
+  private final boolean isRow;
+  private final BlockQueries queries;
+  private final MemoryBudget memory;
+  private final List<Variables.Variable> parameters;
+
+  /// Null stands for a row that is NULL.
+  private final List<@Nullable Object @Nullable []> rows = new ArrayList<>();
+
+  /// @param isRow whether it is a row, however few its columns
+  /// @param parameters those that go out
+  FunctionResult(
+      List<OutputColumn> columns,
+      boolean isRow,
+      List<Variables.Variable> parameters,
+      BlockQueries queries,
+      MemoryBudget memory) {
+    this.columns = columns;
+    this.isRow = isRow;
+    this.parameters = parameters;
+    this.queries = queries;
+    this.memory = memory;
+  }
+
+  /// Takes the value of an expression.
+  void add(String expression) {
+    if (queries.variables().named(expression) instanceof Variables.Composite row
+        && isRow
+        && row.has(columns)) {
+      keep(row.values());
+    } else {
+      add(List.of(queries.value(expression)), true);
+    }
+  }
+
+  /// Takes what a `RETURN NEXT` means.
+  void addNext(@Nullable String expression) {
+    if (expression == null && parameters.isEmpty()) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, "RETURN NEXT must have a parameter");
+    }
+    if (expression != null && !parameters.isEmpty()) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "RETURN NEXT cannot have a parameter in function with OUT parameters");
+    }
+    if (expression == null) {
+      addParameters();
+    } else {
+      add(expression);
+    }
+  }
+
+  void addParameters() {
+    keep(parameters.stream().<@Nullable Object>map(Variables::valueOf).toArray());
+  }
+
+  /// Takes the rows of a query and closes it; returns how many they were.
+  ///
+  /// @param all false for the first only
+  long addAll(Rows query, boolean all) {
+    try (query) {
+      long count = 0;
+      for (Batch batch = query.next(); batch != null; batch = all ? query.next() : null) {
+        for (int row = 0; row < (all ? batch.size() : 1); row++, count++) {
+          List<Typed> values = new ArrayList<>();
+          for (OutputColumn column : query.columns()) {
+            values.add(new Typed(column.type(), batch.columns().get(values.size()).get(row)));
+          }
+          add(takesRow(values) ? List.of(row(query.columns(), values)) : values, false);
+        }
+      }
+      return count;
+    }
+  }
+
+  /// Returns whether the columns of a query are the fields of the one value that is returned.
+  private boolean takesRow(List<Typed> given) {
+    return !isRow
+        && columns.getFirst().type().isRow()
+        && (given.size() > 1 || !given.getFirst().type().isRow());
+  }
+
+  private static Typed row(List<OutputColumn> columns, List<Typed> fields) {
+    return new Typed(
+        Types.RECORD,
+        new Row(
+            Lists.map(columns, OutputColumn::name),
+            Lists.map(fields, Typed::type),
+            fields.stream().<@Nullable Object>map(Typed::value).toArray()));
+  }
+
+  /// @param lenient whether a value is converted by way of its text if need be
+  private void add(List<Typed> given, boolean lenient) {
+    List<Typed> values = given;
+    if (isRow && given.size() == 1 && given.getFirst().value() instanceof Row row) {
+      values =
+          IntStream.range(0, row.types().size())
+              .mapToObj(i -> new Typed(row.types().get(i), row.values()[i]))
+              .toList();
+    } else if (isRow
+        && given.size() == 1
+        && given.getFirst().value() == null
+        && (lenient || columns.size() > 1 || given.getFirst().type().isRow())) {
+      keep(null);
+      return;
+    } else if (isRow && lenient) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "cannot return non-composite value from function returning composite type");
+    }
+    if (values.size() != columns.size()) {
+      throw mismatch()
+          .withDetail(
+              "It has %d columns, where %d are expected.".formatted(values.size(), columns.size()));
+    }
+    @Nullable Object[] row = new @Nullable Object[values.size()];
+    for (int i = 0; i < row.length; i++) {
+      Typed value = values.get(i);
+      SqlType type = columns.get(i).type();
+      if (!lenient
+          && value.value() != null
+          && !value.type().equals(Types.TEXT)
+          && !Coercibility.possible(value.type(), type.declaredAs(null), Cast.Context.ASSIGNMENT)) {
+        throw mismatch()
+            .withDetail(
+                "Column %d is of type %s, where %s is expected."
+                    .formatted(i + 1, value.type(), type));
+      }
+      row[i] = queries.converted(value, type, columns.get(i).modifier());
+    }
+    keep(row);
+  }
+
+  private static SqlError mismatch() {
+    return new SqlError(
+        SqlState.DATATYPE_MISMATCH, "structure of query does not match function result type");
+  }
+
+  private void keep(@Nullable Object @Nullable [] row) {
+    var _ = memory.reserve(Footprint.ofOne(row == null ? null : Row.anonymous(List.of(), row)));
+    rows.add(row);
+  }
+
+  /// Returns the values of the first row; null if there is none, or it is NULL.
+  @Nullable Object @Nullable [] first() {
+    return rows.isEmpty() ? null : rows.getFirst();
+  }
+
+  /// Returns the result of a function that returns one value, or one row.
+  @Nullable Object value() {
+    @Nullable Object[] row = first();
+    if (row == null || !isRow) {
+      return row == null ? null : row[0];
+    }
+    return new Row(
+        Lists.map(columns, OutputColumn::name), Lists.map(columns, OutputColumn::type), row);
+  }
+
+  /// Returns the result of a function that returns a set.
+  List<@Nullable Object> set() {
+    List<@Nullable Object> set = new ArrayList<>();
+    for (@Nullable Object[] row : rows) {
+      set.add(row == null || isRow ? row : row[0]);
+    }
+    return set;
+  }
+}

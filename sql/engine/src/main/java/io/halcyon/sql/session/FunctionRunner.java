@@ -1,0 +1,240 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.privilege.ReplicationRole;
+import io.halcyon.sql.procedural.BlockReader;
+import io.halcyon.sql.procedural.Bodies;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the body of a user's function or procedure, once, in the transaction under way
+/// (docs/adr/0072). Owned by the session's thread.
+final class FunctionRunner {
+  /// For as long as a catalog has the function; for all sessions.
+  private static final Map<FunctionDescriptor, Body> BODIES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final Routine routine;
+  private final Body body;
+  private final MemoryBudget memory;
+  private final Variables variables;
+  private final BlockQueries queries;
+
+  /// What has been read of a function's text.
+  ///
+  /// @param block null if it is in SQL
+  private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
+
+  private FunctionRunner(BlockHost host, Routine routine, MemoryBudget memory) {
+    this.routine = routine;
+    this.memory = memory;
+    this.body =
+        BODIES.computeIfAbsent(
+            routine.descriptor(),
+            function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
+    this.variables = new Variables(memory, body.block() == null);
+    variables.collateLike(routine.parameters());
+    this.queries = new BlockQueries(host, variables, body.statements());
+  }
+
+  /// See {@link SessionServices#call}.
+  static @Nullable Object run(
+      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    Map<String, String> own = routine.descriptor().settings();
+    String definer = routine.definer();
+    if (own.isEmpty() && definer == null) {
+      return runBody(host, routine, arguments, firing);
+    }
+    Settings settings = host.session().settings();
+    Supplier<@Nullable Object> body =
+        () -> {
+          if (Lists.any(
+              own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
+            ReplicationRole.require(
+                host.session().consult(context -> context.services().superuser()));
+          }
+          return settings.<@Nullable Object>with(
+              own, () -> runBody(host, routine, arguments, firing));
+        };
+    if (definer == null) {
+      return host.<@Nullable Object>atomically(body);
+    }
+    Acting owner = new Acting(definer, host.session().identity().user(), Acting.Reason.DEFINER);
+    return host.<@Nullable Object>atomically(() -> settings.<@Nullable Object>as(owner, body));
+  }
+
+  private static @Nullable Object runBody(
+      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    FunctionDescriptor caller = host.session().runningFunction;
+    host.session().runningFunction = routine.descriptor();
+    try (MemoryBudget memory = host.session().engine().memory()) {
+      FunctionRunner runner = new FunctionRunner(host, routine, memory);
+      return runner.variables.<@Nullable Object>within(
+          routine.descriptor().name(),
+          () -> firing == null ? runner.call(arguments) : runner.fire(firing));
+    } catch (SqlError e) {
+      // Its position would be one in a text that the client has not sent.
+      throw e.nowhere();
+    } finally {
+      host.session().runningFunction = caller;
+    }
+  }
+
+  private @Nullable Object call(@Nullable Object[] arguments) {
+    if (routine.isForTriggers()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "trigger functions can only be called as triggers");
+    }
+    FunctionDescriptor function = routine.descriptor();
+    FunctionResult result =
+        new FunctionResult(
+            routine.results(), routine.returnsRow(), declare(arguments), queries, memory);
+    if (Polymorphism.isPolymorphic(routine.signature().result()) && !routine.returnsRow()) {
+      variables.declare("$0", new Variables.Single(routine.results().getFirst()));
+    }
+    boolean nothing = function.result() == Types.VOID.oid();
+    Step.Block block = body.block();
+    if (block == null) {
+      runStatements(nothing ? null : result);
+    } else {
+      boolean returned = new BlockRunner(queries, memory, result).outermost(block, this::signature);
+      if (function.givesParameters() && !function.returnsSet()) {
+        result.addParameters();
+      } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
+        throw noReturn("function");
+      }
+    }
+    // Void is an empty text in PL/pgSQL, and null in SQL.
+    return function.returnsSet() ? result.set() : nothing && block != null ? "" : result.value();
+  }
+
+  /// Declares the parameters, by name and by number; returns those that go out.
+  private List<Variables.Variable> declare(@Nullable Object[] arguments) {
+    List<Variables.Variable> outputs = new ArrayList<>();
+    int given = 0;
+    for (int i = 0; i < routine.parameters().size(); i++) {
+      FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
+      OutputColumn column = routine.parameters().get(i);
+      Variables.Variable variable =
+          column.type().isRow()
+              ? Variables.Composite.of(column.type())
+              : new Variables.Single(column);
+      // To SQL those that only go out are the names of columns.
+      if (mode.takes() || body.block() != null) {
+        variables.declare(column.name(), variable);
+        variables.declare("$" + ((body.block() == null ? given : i) + 1), variable);
+      }
+      if (mode.takes()) {
+        queries.assign(variable, new Typed(column.type().declaredAs(null), arguments[given++]));
+      }
+      if (mode.gives()) {
+        outputs.add(variable);
+      }
+    }
+    return outputs;
+  }
+
+  /// @param result takes the rows of the last; null if nothing does
+  private void runStatements(@Nullable FunctionResult result) {
+    List<Statement> statements = queries.statements(routine.descriptor().body());
+    CallStack stack = queries.host().session().callStack;
+    for (int i = 0; i < statements.size(); i++) {
+      int number = i + 1;
+      stack.push(
+          () -> "SQL function \"%s\" statement %d".formatted(routine.descriptor().name(), number));
+      try {
+        if (result != null && i == statements.size() - 1) {
+          boolean all = routine.descriptor().returnsSet();
+          // Rows that are not returned are to have no effects, no locks and no errors.
+          Statement last =
+              !all && statements.get(i) instanceof Query query && !query.changesRows()
+                  ? query.limitedByDefault(1)
+                  : statements.get(i);
+          var _ = result.addAll(queries.open(last, List.of(), true), all);
+        } else {
+          var _ = queries.run(statements.get(i), List.of(), true);
+        }
+      } catch (SqlError error) {
+        throw stack.attachTo(error);
+      } finally {
+        stack.pop();
+      }
+    }
+  }
+
+  private String signature() {
+    List<String> types = Lists.map(routine.signature().arguments(), SqlType::displayName);
+    return QuotedName.of(routine.descriptor().name()) + "(" + String.join(",", types) + ")";
+  }
+
+  private @Nullable Object fire(Firing firing) {
+    TriggerDescriptor trigger = firing.trigger();
+    List<OutputColumn> columns = firing.columns();
+    SqlType type = RowTypes.withoutFields((Descriptor) firing.table());
+    variables.declare("old", columns, firing.old()).named = type;
+    variables.declare("new", columns, firing.now()).named = type;
+    variables.declareTable(trigger.oldTable(), columns, firing.transitions().old());
+    variables.declareTable(trigger.newTable(), columns, firing.transitions().now());
+    Map.of(
+            "tg_op", firing.event().name(),
+            "tg_when", trigger.timing(firing.table()),
+            "tg_level", trigger.eachRow() ? "ROW" : "STATEMENT")
+        .forEach((name, value) -> variables.declare(name, Types.TEXT, value));
+    Map.of(
+            "tg_name", trigger.name(),
+            "tg_table_name", firing.table().name(),
+            "tg_relname", firing.table().name(),
+            "tg_table_schema", firing.schema())
+        .forEach((name, value) -> variables.declare(name, Types.NAME, value));
+    var _ = variables.declare("tg_relid", Types.OID, (long) firing.table().id());
+    Object[] words = trigger.arguments().toArray();
+    var _ = variables.declare("tg_nargs", Types.INT4, words.length);
+    var _ =
+        variables.declare(
+            "tg_argv",
+            Objects.requireNonNull(Types.arrayOf(Types.TEXT)),
+            words.length == 0
+                ? null
+                : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
+    FunctionResult result = new FunctionResult(columns, true, List.of(), queries, memory);
+    if (!new BlockRunner(queries, memory, result)
+        .outermost(Objects.requireNonNull(body.block()), this::signature)) {
+      throw noReturn("trigger procedure");
+    }
+    return result.first();
+  }
+
+  private static SqlError noReturn(String what) {
+    return new SqlError(
+        SqlState.NO_RETURN_STATEMENT, "control reached end of %s without RETURN".formatted(what));
+  }
+}

@@ -1,0 +1,243 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.SessionServices.NamedStatement;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The statements that a session has prepared, by `PREPARE` or by its protocol. Owned by its
+/// thread.
+public final class NamedStatements {
+  private record Named(Statement statement, List<SqlType> declared, NamedStatement shown) {}
+
+  private final SqlSession session;
+  private final PreparedMemory memory;
+  private final KeptByName<Named> named;
+  private KeptByName<?> ofProtocol;
+  private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
+  private Runnable closePortals = () -> {};
+
+  NamedStatements(SqlSession session, PreparedMemory memory) {
+    this.session = session;
+    this.memory = memory;
+    this.named = new KeptByName<>(memory);
+    this.ofProtocol = new KeptByName<>(memory);
+  }
+
+  /// Returns where the protocol is to keep its statements, for `DEALLOCATE` and `DISCARD ALL` to
+  /// find them; once. The unnamed one's name is empty.
+  ///
+  /// @param shown what `pg_prepared_statements` tells of one
+  public <T> KeptByName<T> ofProtocol(Function<T, NamedStatement> shown) {
+    KeptByName<T> statements = new KeptByName<>(memory);
+    ofProtocol = statements;
+    shownOfProtocol = () -> statements.values().map(shown);
+    return statements;
+  }
+
+  /// Returns where the protocol is to keep its portals; once.
+  ///
+  /// @param closer is given those that are left when the session ends
+  public <T> KeptByName<T> portals(Consumer<T> closer) {
+    KeptByName<T> made = new KeptByName<>(memory);
+    closePortals = () -> made.clear().forEach(closer);
+    return made;
+  }
+
+  /// Returns all that have a name.
+  List<NamedStatement> list() {
+    return Stream.concat(named.values().map(Named::shown), shownOfProtocol.get())
+        .filter(statement -> !statement.name().isEmpty())
+        .toList();
+  }
+
+  /// The session ends.
+  void close() {
+    List.of(named, ofProtocol).forEach(KeptByName::clear);
+    closePortals.run();
+  }
+
+  void prepare(SessionStatement.Prepare prepare) {
+    List<SqlType> declared = prepare.types().stream().map(this::type).toList();
+    List<SqlType> types = prepared(prepare.statement(), declared).parameters();
+    if (ofProtocol.get(prepare.name()) != null || named.get(prepare.name()) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_PREPARED_STATEMENT,
+          "prepared statement \"%s\" already exists".formatted(prepare.name()));
+    }
+    String text = Printer.print(prepare);
+    NamedStatement shown =
+        new NamedStatement(prepare.name(), text, session.statementMicros(), types, true);
+    Named made = new Named(prepare.statement(), declared, shown);
+    named.put(prepare.name(), made, PreparedMemory.estimate(text));
+  }
+
+  private SqlType type(TypeName name) {
+    Expression cast = new Expression.Cast(name.at(), new Expression.Null(name.at()), name);
+    Statement query = Scripts.parse("SELECT " + Printer.print(cast)).statements().getFirst();
+    return prepared(query, List.of()).columns().getFirst().type();
+  }
+
+  private Prepared prepared(Named statement, Statement executing) {
+    return prepared(substitute(executing, statement.statement()), statement.declared());
+  }
+
+  private Prepared prepared(Statement statement, List<SqlType> declared) {
+    return session.engine().prepare(statement, declared, session.context());
+  }
+
+  /// Puts a prepared statement in the place of its `EXECUTE`.
+  private static Statement substitute(Statement executing, Statement prepared) {
+    return switch (executing) {
+      case MaintenanceStatement.Explain(var at, var options, var explained) ->
+          new MaintenanceStatement.Explain(at, options, substitute(explained, prepared));
+      case TableStatement.CreateTableAs as -> {
+        if (!(prepared instanceof Query)) {
+          throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        }
+        yield new TableStatement.CreateTableAs(
+            as.at(),
+            as.persistence(),
+            as.materializedView(),
+            as.ifNotExists(),
+            as.name(),
+            as.columns(),
+            as.parameters(),
+            prepared,
+            as.withData());
+      }
+      default -> prepared;
+    };
+  }
+
+  /// Returns the columns of a statement that {@link #executes}; none if its name is unknown.
+  List<OutputColumn> columns(Statement executing) {
+    Named statement = named.get(execute(executing).name());
+    return statement == null ? List.of() : prepared(statement, executing).columns();
+  }
+
+  /// Returns whether a statement is an `EXECUTE`, explains one, or creates a table from one.
+  static boolean executes(Statement statement) {
+    return innermost(statement) instanceof SessionStatement.Execute;
+  }
+
+  private static Statement innermost(Statement statement) {
+    return switch (statement) {
+      case MaintenanceStatement.Explain explain -> innermost(explain.statement());
+      case TableStatement.CreateTableAs as -> as.source();
+      default -> statement;
+    };
+  }
+
+  private static SessionStatement.Execute execute(Statement statement) {
+    return (SessionStatement.Execute) innermost(statement);
+  }
+
+  /// Returns the statement that an `EXECUTE` names.
+  Statement statementOf(SessionStatement.Execute execute) {
+    return find(execute).statement();
+  }
+
+  private Named find(SessionStatement.Execute execute) {
+    Named statement = named.get(execute.name());
+    if (statement == null) {
+      throw unknown(execute.name());
+    }
+    return statement;
+  }
+
+  /// Returns what is to be run for a statement that {@link #executes}.
+  Runs.Filled filled(Statement executing) {
+    SessionStatement.Execute execute = execute(executing);
+    Named statement = find(execute);
+    Prepared prepared = prepared(statement, executing);
+    if (prepared.parameters().size() != execute.arguments().size()) {
+      throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "wrong number of parameters for prepared statement \"%s\"".formatted(execute.name()))
+          .withDetail(
+              "Expected %d parameters but got %d."
+                  .formatted(prepared.parameters().size(), execute.arguments().size()));
+    }
+    @Nullable Object[] parameters = new @Nullable Object[execute.arguments().size()];
+    for (int i = 0; i < parameters.length; i++) {
+      Object value =
+          argument(execute.arguments().get(i), prepared.parameters().get(i).declaredAs(null));
+      // Where a type was not declared, the statement checks what it stores or casts.
+      parameters[i] =
+          i < statement.declared().size() ? checked(value, statement.declared().get(i)) : value;
+    }
+    return new Runs.Filled(prepared, parameters, false);
+  }
+
+  /// Works out an argument, by asking for it as a query would.
+  private @Nullable Object argument(Expression expression, SqlType type) {
+    String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
+    return OwnQuery.run(session, sql).value();
+  }
+
+  /// Returns a value as one of a type's domain, if it has one.
+  private @Nullable Object checked(@Nullable Object value, SqlType type) {
+    Domain domain = type.domain();
+    if (domain == null) {
+      return value;
+    }
+    SqlType plain = type.declaredAs(null);
+    // The cast alone would cut off what is too long.
+    Object fitted =
+        value == null ? null : Fitted.to(plain, domain.modifier(), value, session.context());
+    List<Typed> given = List.of(new Typed(plain, fitted));
+    return OwnQuery.run(session, "SELECT $1::" + fullName(type), given).value();
+  }
+
+  /// The bare name of a user's type may mean another one along the search path, or none.
+  private String fullName(SqlType type) {
+    if (Types.find(type.declaredOid()) != null) {
+      return TypeNames.display(type, -1);
+    }
+    return session.consult(context ->
+        SystemTexts.typeName(
+            type, List.of(), Objects.requireNonNull(context.services().seen()).snapshot()));
+  }
+
+  /// @param name null for all
+  void deallocate(@Nullable String name) {
+    if (name == null) {
+      named.removeNamed();
+      // The protocol's unnamed statement may be the one that says so.
+      ofProtocol.removeNamed();
+    } else if (named.remove(name) == null && ofProtocol.remove(name) == null) {
+      throw unknown(name);
+    }
+  }
+
+  private static SqlError unknown(String name) {
+    return new SqlError(
+        SqlState.INVALID_SQL_STATEMENT_NAME,
+        "prepared statement \"%s\" does not exist".formatted(name));
+  }
+}

@@ -1,0 +1,58 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.settings.Settings;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What the statement under way has remarked. It is kept until the statement has ended, since one
+/// that loses is run again and would remark it twice. Owned by the session's thread.
+final class Notices {
+
+  /// A function may raise one for each of very many rows.
+  private static final long CHARS_MAX = 1 << 20;
+
+  private static final int CHARS_OF_EACH = 100;
+
+  private final List<Notice> untold = new ArrayList<>();
+  private long chars;
+  private long leftOut;
+
+  private record Notice(String severity, SqlError what) {}
+
+  void add(SqlError notice) {
+    add(notice.sqlState().startsWith("01") ? "WARNING" : "NOTICE", notice);
+  }
+
+  void add(String severity, SqlError notice) {
+    if (chars > CHARS_MAX) {
+      leftOut++;
+      return;
+    }
+    chars +=
+        CHARS_OF_EACH + notice.message().length() + length(notice.detail()) + length(notice.hint());
+    untold.add(new Notice(severity, notice));
+  }
+
+  private static long length(@Nullable String text) {
+    return text == null ? 0 : text.length();
+  }
+
+  void tell(Client client, Settings settings) {
+    untold.forEach(notice -> settings.notice(client, notice.severity(), notice.what()));
+    if (leftOut > 0) {
+      settings.warn(
+          client, SqlState.PROGRAM_LIMIT_EXCEEDED, leftOut + " more notices are left out");
+    }
+    forget();
+  }
+
+  void forget() {
+    untold.clear();
+    chars = 0;
+    leftOut = 0;
+  }
+}

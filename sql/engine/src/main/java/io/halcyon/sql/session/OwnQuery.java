@@ -1,0 +1,41 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a session asks the engine by itself, in the transaction under way. Stateless.
+final class OwnQuery {
+  private OwnQuery() {}
+
+  /// The first value of the first row; null if there is none.
+  record Answer(@Nullable SqlType type, @Nullable Object value) {}
+
+  /// Runs a query to its end.
+  static Answer run(SqlSession session, String sql) {
+    return run(session, sql, List.of());
+  }
+
+  /// The same with parameters.
+  static Answer run(SqlSession session, String sql, List<Typed> using) {
+    Statement statement = Scripts.parse(sql).statements().getFirst();
+    Prepared prepared = BlockQueries.prepare(session.engine(), statement, using, session.context());
+    @Nullable Object[] values = using.stream().map(Typed::value).toArray();
+    try (Rows rows = session.engine().execute(prepared, values, session.context())) {
+      Batch batch = prepared.returnsRows() ? rows.next() : null;
+      Object value =
+          batch == null || batch.columns().isEmpty() ? null : batch.columns().getFirst().get(0);
+      while (batch != null) {
+        batch = rows.next();
+      }
+      SqlType type = prepared.columns().isEmpty() ? null : prepared.columns().getFirst().type();
+      return new Answer(type, value);
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.settings.SettingValues;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.system.DescribingServices;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What the session itself tells the functions of one statement. Owned by its thread.
+final class OwnServices implements DescribingServices {
+  private final SqlSession session;
+  private final EngineSession engine;
+  private final Settings settings;
+  private final Identity identity;
+  private final Acting acting;
+  private final Sessions sessions;
+  private final Notices notices;
+  private final @Nullable Variables variables;
+  private @Nullable Map<Integer, SortedSet<Integer>> blockers;
+
+  // For whom its functions run.
+  private Acting calling;
+
+  OwnServices(
+      SqlSession session, Sessions sessions, Notices notices, @Nullable Variables variables) {
+    this.variables = variables;
+    this.session = session;
+    this.notices = notices;
+    this.sessions = sessions;
+    this.engine = session.engine();
+    this.settings = session.settings();
+    this.identity = session.identity();
+    this.acting = settings.parsed().acting();
+    this.calling = acting;
+  }
+
+  @Override
+  public BoundQuery.@Nullable Given transitionTable(String name) {
+    return variables == null ? null : variables.table(name);
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return session.runningFunction;
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return variables == null ? null : variables.value(name, required, at);
+  }
+
+  @Override
+  public @Nullable Object run(
+      Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    Supplier<@Nullable Object> body =
+        () -> FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
+    String role = firing == null ? null : firing.role();
+    Acting wanted = role == null ? calling : definer(role);
+    // A statement may be read on in the midst of a later one, which has other rights.
+    return wanted.equals(settings.parsed().acting())
+        ? this.<@Nullable Object>followingRole(body)
+        : settings.<@Nullable Object>as(wanted, body);
+  }
+
+  @Override
+  public @Nullable CatalogView seen() {
+    return engine.names().seen();
+  }
+
+  @Override
+  public List<NamedCursor> cursors() {
+    return session.cursors().list();
+  }
+
+  @Override
+  public List<NamedStatement> preparedStatements() {
+    return session.named().list();
+  }
+
+  @Override
+  public @Nullable String roleName(long oid, SessionContext context) {
+    return engine.names().roleName(oid, context);
+  }
+
+  @Override
+  public @Nullable String setting(String name) {
+    return settings.find(name);
+  }
+
+  @Override
+  public @Nullable String relationName(long oid) {
+    return engine.names().relationName(oid);
+  }
+
+  @Override
+  public @Nullable String typeName(long oid, int modifier) {
+    return engine.names().typeName(oid, modifier);
+  }
+
+  @Override
+  public @Nullable String schemaName(long oid) {
+    return engine.names().schemaName(oid);
+  }
+
+  @Override
+  public String set(String name, @Nullable String value, boolean local) {
+    return followingRole(() -> change(name, value, local));
+  }
+
+  /// Does what may set the role. The functions that the statement calls afterwards go by that, or
+  /// they would have rights that it has given up.
+  private <R extends @Nullable Object> R followingRole(Supplier<R> work) {
+    boolean own = calling.equals(settings.parsed().acting());
+    R result = work.get();
+    if (own) {
+      calling = settings.parsed().acting();
+    }
+    return result;
+  }
+
+  private String change(String name, @Nullable String value, boolean local) {
+    if (local) {
+      settings.setLocal(name, value == null ? settings.initial(name) : value);
+    } else if (value == null) {
+      settings.reset(name);
+    } else {
+      settings.set(name, value);
+    }
+    return SettingValues.shown(name, settings.get(name));
+  }
+
+  @Override
+  public List<Setting> settings() {
+    return settings.list();
+  }
+
+  @Override
+  public Acting acting() {
+    return acting;
+  }
+
+  @Override
+  public boolean authenticated() {
+    return identity.authenticated();
+  }
+
+  @Override
+  public Oversight oversight() {
+    return identity.oversight();
+  }
+
+  @Override
+  public void notice(SqlError notice) {
+    notices.add(notice);
+  }
+
+  @Override
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  @Override
+  public List<Integer> blockers(int processId) {
+    if (blockers == null) {
+      blockers = sessions.blockers();
+    }
+    return List.copyOf(blockers.getOrDefault(processId, Collections.emptySortedSet()));
+  }
+
+  @Override
+  public int processId() {
+    return identity.processId();
+  }
+
+  @Override
+  public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.as(
+        definer(role), () -> settings.undoneAfter(() -> work.apply(session.context(null))));
+  }
+
+  private Acting definer(String role) {
+    return new Acting(role, identity.user(), Acting.Reason.DEFINER);
+  }
+}

@@ -1,0 +1,106 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The statements that a session runs itself, rather than its engine, for a protocol that has them
+/// described before they are run. Owned by the session's thread.
+public final class OwnStatements {
+  private final SqlSession session;
+
+  OwnStatements(SqlSession session) {
+    this.session = session;
+  }
+
+  /// Returns whether a statement is one of them.
+  public static boolean isOne(Statement statement) {
+    return statement instanceof TransactionStatement
+        || statement instanceof SessionStatement
+        || NamedStatements.executes(statement)
+        || statement instanceof DataStatement.Copy
+        || statement instanceof RoutineStatement.Do
+        || statement instanceof RoutineStatement.CallProcedure;
+  }
+
+  /// Returns the types of its parameters; only the query of a cursor has any, and a `CALL`.
+  ///
+  /// @param declared of the first ones; `unknown` where they are to be found
+  public List<SqlType> parameters(Statement statement, List<SqlType> declared) {
+    return switch (statement) {
+      case SessionStatement.DeclareCursor declare ->
+          Objects.requireNonNull(session.prepare(declare.query(), declared)).parameters();
+      case RoutineStatement.CallProcedure call -> prepared(call, declared).parameters();
+      default -> List.of();
+    };
+  }
+
+  private Prepared prepared(RoutineStatement.CallProcedure call, List<SqlType> declared) {
+    session.requireSound();
+    try (var _ = session.watch()) {
+      return session.engine().prepare(call, declared, session.context());
+    }
+  }
+
+  /// Returns the columns of its rows; none if it returns no rows.
+  ///
+  /// @param types as {@link #parameters} has returned them
+  public List<OutputColumn> columns(Statement statement, List<SqlType> types) {
+    return statement instanceof RoutineStatement.CallProcedure call
+        ? ProcedureCall.columns(prepared(call, types).procedure())
+        : new SessionStatements(session, null).columns(statement);
+  }
+
+  /// Returns the columns of a cursor that was declared; null if there is none of that name.
+  public @Nullable List<OutputColumn> columnsOfCursor(String name) {
+    return session.cursors().columns(name);
+  }
+
+  /// Lets `FETCH` and `MOVE` go forward in the protocol's portals.
+  ///
+  /// @param portals returns the rows of one by its name; null if there are none
+  public void fetchAlsoFrom(Function<String, @Nullable Cursor> portals) {
+    session.cursors().fetchAlsoFrom(portals);
+  }
+
+  /// Runs one.
+  ///
+  /// @param types as {@link #parameters} has returned them
+  /// @param last whether nothing more belongs to its message
+  public void run(
+      Statement statement,
+      List<SqlType> types,
+      @Nullable Object[] values,
+      Client client,
+      boolean last) {
+    session.statementBegins();
+    if (statement instanceof SessionStatement.DeclareCursor declare) {
+      session.requireSound();
+      try (var _ = session.watch()) {
+        session.cursors().declare(declare, types, values, client);
+      }
+    } else if (statement instanceof RoutineStatement routine) {
+      List<Typed> parameters =
+          IntStream.range(0, types.size())
+              .mapToObj(i -> new Typed(types.get(i), values[i]))
+              .toList();
+      try (var _ = session.watch()) {
+        session.run(routine, parameters, client, last, last);
+      }
+    } else {
+      session.run(statement, client, last && !NamedStatements.executes(statement), false);
+    }
+  }
+}

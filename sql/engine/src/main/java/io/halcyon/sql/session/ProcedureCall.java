@@ -1,0 +1,114 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StackDepth;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// One `CALL`, whose procedure and arguments are known (docs/internals/sql-execution.md#functions).
+/// Owned by the session's thread.
+///
+/// @param arguments the values that the procedure takes
+record ProcedureCall(
+    RoutineStatement.CallProcedure statement,
+    BlockHost host,
+    Routine procedure,
+    @Nullable Object[] arguments) {
+  /// Works out the arguments, in the transaction under way.
+  ///
+  /// @param parameters of the statement
+  /// @param variables null if it knows none
+  static ProcedureCall of(
+      RoutineStatement.CallProcedure statement,
+      BlockHost host,
+      List<Typed> parameters,
+      @Nullable Variables variables) {
+    EngineSession engine = host.session().engine();
+    SessionContext context = host.session().context(variables);
+    Prepared prepared = BlockQueries.prepare(engine, statement, parameters, context);
+    try (Rows rows =
+        engine.execute(prepared, parameters.stream().map(Typed::value).toArray(), context)) {
+      @Nullable Object[] row = Objects.requireNonNull(rows.next()).row(0);
+      return new ProcedureCall(
+          statement, host, prepared.procedure(), Arrays.copyOfRange(row, 1, row.length));
+    }
+  }
+
+  /// Returns the columns of the row that a procedure returns; none if it returns nothing.
+  static List<OutputColumn> columns(Routine procedure) {
+    return procedure.descriptor().givesParameters()
+        ? Lists.map(
+            procedure.results(),
+            each -> new OutputColumn(each.name(), each.type().declaredAs(null), -1))
+        : List.of();
+  }
+
+  /// Returns the names of the variables that stand for the parameters which go out.
+  ///
+  /// @throws SqlError 42601 if something else stands for one
+  List<List<String>> targets() {
+    List<Expression> given = ((Expression.Call) statement.call()).arguments().values();
+    List<FunctionDescriptor.Parameter> parameters = procedure.descriptor().parameters();
+    List<List<String>> targets = new ArrayList<>();
+    for (int i = 0; i < parameters.size(); i++) {
+      String name = parameters.get(i).name();
+      if (!parameters.get(i).mode().gives()) {
+        continue;
+      }
+      if (!(argument(given, i, name) instanceof Expression.ColumnRef variable)) {
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR,
+            "procedure parameter %s is an output parameter but corresponding argument is not writable"
+                .formatted(name.isEmpty() ? i + 1 : "\"" + name + "\""));
+      }
+      targets.add(variable.parts());
+    }
+    return targets;
+  }
+
+  private static @Nullable Expression argument(List<Expression> given, int place, String name) {
+    for (int i = 0; i < given.size(); i++) {
+      if (given.get(i) instanceof Expression.NamedArgument named) {
+        if (named.name().equals(name)) {
+          return named.value();
+        }
+      } else if (i == place) {
+        return given.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// Runs the body, and returns what goes out.
+  BlockQueries.Result run() {
+    StackDepth.requireRoom();
+    Object result = FunctionRunner.run(host, procedure, arguments, null);
+    List<OutputColumn> columns = columns(procedure);
+    if (columns.isEmpty()) {
+      return BlockQueries.Result.NONE;
+    }
+    @Nullable Object[] row =
+        result instanceof Row several
+            ? several.values()
+            : Arrays.copyOf(new @Nullable Object[] {result}, columns.size());
+    return new BlockQueries.Result(
+        columns, Batches.of(List.<@Nullable Object[]>of(row), columns), 1, false);
+  }
+}

@@ -1,0 +1,146 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs statements to their end: those that are a transaction by themselves again, if they lose to
+/// another before the client has been sent anything. Owned by the session's thread.
+final class Runs {
+  private static final int RETRIES = 10;
+
+  /// Shards are prepared side by side, so statements that would take turns in PostgreSQL can meet
+  /// in a cycle here.
+  private static final Set<String> LOST =
+      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
+
+  private final SqlSession session;
+  private final Timeouts timeouts;
+
+  Runs(SqlSession session, Timeouts timeouts) {
+    this.session = session;
+    this.timeouts = timeouts;
+  }
+
+  /// A prepared statement with its parameters' values.
+  ///
+  /// @param described whether the client has been told what it returns, and relies on it
+  record Filled(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
+
+  /// Runs a statement.
+  ///
+  /// @param repeatable whether it is a transaction by itself
+  /// @param last whether the implicit transaction ends with it
+  void execute(Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
+    session.engine().markLocks();
+    for (int attempt = 0; ; attempt++) {
+      WithheldRows rows = new WithheldRows(client, repeatable);
+      try {
+        session.beginImplicit();
+        if (repeatable) {
+          session.engine().standsAlone();
+        }
+        Filled filled = statement.get();
+        // The arguments of EXECUTE and the time of AS OF are statements of the same transaction.
+        if (repeatable && last && filled.prepared().asOf() == null) {
+          session.engine().endsWithNext();
+        }
+        runOnce(filled, client, rows, last);
+        return;
+      } catch (SqlError e) {
+        beginAgainOrThrow(e, repeatable && !rows.isSending(), attempt, client);
+      }
+    }
+  }
+
+  /// Runs a `DO` or a `CALL`; again only if it has committed nothing by itself.
+  ///
+  /// @param parameters of a `CALL`
+  void routine(
+      RoutineStatement statement,
+      List<Typed> parameters,
+      Client client,
+      boolean repeatable,
+      boolean last) {
+    session.engine().markLocks();
+    for (int attempt = 0; ; attempt++) {
+      BlockHost host = BlockHost.of(session, client);
+      try {
+        session.beginImplicit();
+        BlockQueries.Result result = session.engine().asOne(() -> run(statement, parameters, host));
+        if (last) {
+          session.endImplicit();
+        }
+        session.tellNotices(client);
+        Batch row = result.first();
+        if (row != null) {
+          client.columns(result.columns());
+          client.rows(result.columns(), row);
+        }
+        client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
+        return;
+      } catch (SqlError e) {
+        beginAgainOrThrow(e, repeatable && !host.hasEnded(), attempt, client);
+      }
+    }
+  }
+
+  private static BlockQueries.Result run(
+      RoutineStatement statement, List<Typed> parameters, BlockHost host) {
+    if (statement instanceof RoutineStatement.Do block) {
+      BlockRunner.run(block, host);
+      return BlockQueries.Result.NONE;
+    }
+    return ProcedureCall.of((RoutineStatement.CallProcedure) statement, host, parameters, null)
+        .run();
+  }
+
+  private void beginAgainOrThrow(SqlError e, boolean repeatable, int attempt, Client client) {
+    if (!repeatable
+        || attempt == RETRIES
+        || !LOST.contains(e.sqlState())
+        || !session.engine().revertLocks()) {
+      session.tellNotices(client);
+      throw e;
+    }
+    session.startsAgain();
+    timeouts.pause(attempt);
+  }
+
+  private void runOnce(Filled statement, Client client, WithheldRows returned, boolean last) {
+    if (!statement.prepared().onlyReads()) {
+      client.mayWrite();
+    }
+    try (Rows rows = session.open(statement)) {
+      long count = 0;
+      if (statement.prepared().returnsRows()) {
+        Batch batch = rows.next();
+        returned.columns(rows.columns());
+        while (batch != null) {
+          returned.add(batch);
+          count += batch.size();
+          batch = rows.next();
+        }
+      }
+      if (last) {
+        session.endImplicit();
+        Batch committed = rows.afterCommit();
+        if (committed != null) {
+          returned.add(committed);
+        }
+      }
+      session.tellNotices(client);
+      returned.send();
+      client.done(rows.tag(count));
+    }
+  }
+}

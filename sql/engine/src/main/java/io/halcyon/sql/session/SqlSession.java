@@ -1,0 +1,529 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.Notice;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.parser.Script;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.settings.ParsedSettings;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// One connection's conversation: statements one after another, in transactions as PostgreSQL has
+/// them.
+///
+/// | state | statement | then |
+/// |---|---|---|
+/// | idle | any but a control of transactions | a transaction around it: *implicit*, until the message ends |
+/// | idle, implicit | `BEGIN` | a *block*, until `COMMIT` or `ROLLBACK` |
+/// | implicit | fails | rolled back: idle |
+/// | block | fails | *failed*: only `ROLLBACK` (to a savepoint) and `COMMIT` are heard |
+///
+/// A statement that is a transaction by itself and loses to another is run again, as long as
+/// nothing of it has been sent. Owned by the connection's thread, except {@link #cancel}.
+public final class SqlSession implements AutoCloseable {
+  /// How transactions stand.
+  public enum State {
+    IDLE,
+    IMPLICIT,
+    BLOCK,
+    FAILED
+  }
+
+  private static final String NO_PARAMETER = "there is no parameter $1";
+
+  private final EngineSession engine;
+  private final Settings settings;
+  private final Identity identity;
+  private final RandomGenerator random = Randomness.unseeded();
+  private final LongSupplier nowMicros;
+  private final Timeouts timeouts;
+  private final Sessions sessions;
+  private final Runs runs;
+  private final NamedStatements named;
+  private final CursorStatements cursors;
+  private final Cancels cancels;
+  private final Notices notices = new Notices();
+  private State state = State.IDLE;
+
+  /// The innermost function or procedure whose body is being run.
+  @Nullable FunctionDescriptor runningFunction;
+
+  final CallStack callStack = new CallStack();
+
+  private long transactionMicros;
+  private long statementMicros;
+
+  /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
+  /// @throws SqlError 53200 if there is no memory for the settings
+  public SqlSession(
+      EngineSession engine,
+      Settings settings,
+      Identity identity,
+      LongSupplier nowMicros,
+      Timeouts timeouts,
+      Sessions sessions,
+      PreparedMemory memory) {
+    settings.memory().keepIn(memory);
+    this.engine = engine;
+    this.settings = settings;
+    this.identity = identity;
+    this.nowMicros = nowMicros;
+    this.timeouts = timeouts;
+    this.sessions = sessions;
+    this.runs = new Runs(this, timeouts);
+    this.named = new NamedStatements(this, memory);
+    this.cursors = new CursorStatements(this, memory);
+    this.cancels = new Cancels(engine, timeouts);
+  }
+
+  public Identity identity() {
+    return identity;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  /// The client has asked for something, which can be cancelled until it is {@link #answered}.
+  /// Without effect if the last request is not: then this is a part of it.
+  public void asked() {
+    cancels.asked();
+  }
+
+  /// The session waits for its client.
+  public void answered() {
+    cancels.answered();
+  }
+
+  /// Makes the request under way fail, soon, if there is one. A commit that has begun may still
+  /// succeed: 57014 means that nothing was committed. Any thread.
+  public void cancel() {
+    cancels.cancel();
+  }
+
+  /// Has somebody told of a cancel, and again each second until the request is answered.
+  ///
+  /// @param reminded called by any thread; must not block
+  public void whileCancelled(Runnable reminded) {
+    cancels.whileCancelled(reminded);
+  }
+
+  /// Watches the time of a statement until it is closed, unless it is a part of one that is
+  /// watched.
+  public Timeouts.Watch watch() {
+    return cancels.watch(parsed().statementTimeoutMillis());
+  }
+
+  /// Watches how long the client says nothing in a transaction, until it is closed.
+  public Timeouts.Watch watchIdle(Runnable late) {
+    boolean inTransaction = state == State.BLOCK || state == State.FAILED;
+    return timeouts.watch(
+        inTransaction ? Long.parseLong(settings.get("idle_in_transaction_session_timeout")) : 0,
+        late);
+  }
+
+  /// Returns an error as the client is to see it: what was cancelled because it took too long says
+  /// so.
+  public SqlError explained(SqlError error) {
+    return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancels.isLate()
+        ? new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout")
+        : error;
+  }
+
+  /// Returns the context of the statement under way.
+  public SessionContext context() {
+    return context(null);
+  }
+
+  /// Returns that of a statement within a `DO`.
+  SessionContext context(@Nullable Variables variables) {
+    ParsedSettings parsed = parsed();
+    return new SessionContext(
+        parsed.zone(),
+        transactionMicros,
+        statementMicros,
+        parsed.dateOrder(),
+        parsed.extraFloatDigits(),
+        parsed.acting().user(),
+        identity.database(),
+        parsed.searchPath(),
+        random,
+        new OwnServices(this, sessions, notices, variables));
+  }
+
+  /// Returns when the last statement came in, in microseconds since 2000-01-01 UTC.
+  public long statementMicros() {
+    return statementMicros;
+  }
+
+  private ParsedSettings parsed() {
+    return settings.parsed();
+  }
+
+  /// Runs the statements of a text, as the simple protocol sends it. When this returns or throws,
+  /// no implicit transaction is under way.
+  public void query(String sql, Client client) {
+    statementBegins();
+    try {
+      Script script = Scripts.parse(sql);
+      for (Notice each : script.notices()) {
+        settings.notice(client, "NOTICE", new SqlError(each.sqlState(), each.message()));
+      }
+      if (script.parts().isEmpty()) {
+        client.emptyQuery();
+        return;
+      }
+      int count = script.parts().size();
+      for (int i = 0; i < count; i++) {
+        Script.Part part = script.parts().get(i);
+        try {
+          run(part.statement(), client, count == 1, i == count - 1);
+        } catch (SqlError e) {
+          throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
+        }
+      }
+      endImplicit();
+    } catch (SqlError e) {
+      failed();
+      throw e;
+    }
+  }
+
+  /// Ends the transaction around the statements since the last one ended.
+  public void endImplicit() {
+    if (state == State.IMPLICIT) {
+      try {
+        commit();
+      } catch (SqlError e) {
+        failed();
+        throw e;
+      }
+    }
+  }
+
+  /// Tells the client what the statement that has just succeeded has remarked.
+  public void tellNotices(Client client) {
+    notices.tell(client, settings);
+  }
+
+  /// A statement has failed.
+  public void failed() {
+    notices.forget();
+    switch (state) {
+      case IMPLICIT -> {
+        engine.rollback();
+        over(false);
+      }
+      case BLOCK -> {
+        state = State.FAILED;
+        engine.abort();
+      }
+      case IDLE, FAILED -> {
+        // Nothing changes.
+      }
+    }
+  }
+
+  /// Takes the time: that of the statement, and of its transaction if none is under way.
+  public void statementBegins() {
+    statementMicros = nowMicros.getAsLong();
+    if (state == State.IDLE) {
+      transactionMicros = statementMicros;
+    }
+  }
+
+  void run(Statement statement, Client client, boolean alone, boolean last) {
+    try (var _ = watch()) {
+      dispatch(statement, client, alone, last);
+    }
+  }
+
+  private void dispatch(Statement statement, Client client, boolean alone, boolean last) {
+    switch (statement) {
+      case TransactionStatement control -> new TransactionStatements(this, client).run(control);
+      case Statement _ when NamedStatements.executes(statement) -> {
+        requireSound();
+        runs.execute(() -> named.filled(statement), client, alone && state == State.IDLE, last);
+      }
+      case SessionStatement ofSession -> {
+        requireSound();
+        new SessionStatements(this, client).run(ofSession, alone);
+      }
+      case RoutineStatement routine when OwnStatements.isOne(routine) ->
+          run(routine, List.of(), client, alone, last);
+      case DataStatement.Copy copy -> {
+        requireSound();
+        beginImplicit();
+        String tag = new Copying(this, client).run(copy);
+        if (last) {
+          endImplicit();
+        }
+        client.done(tag);
+      }
+      default -> {
+        requireSound();
+        runs.execute(
+            () -> withoutParameters(statement), client, alone && state == State.IDLE, last);
+      }
+    }
+  }
+
+  /// Runs a `DO` or a `CALL`.
+  void run(
+      RoutineStatement routine,
+      List<BlockQueries.Typed> parameters,
+      Client client,
+      boolean alone,
+      boolean last) {
+    requireSound();
+    runs.routine(routine, parameters, client, alone && state == State.IDLE, last);
+  }
+
+  /// Runs one statement as a message by itself: no implicit transaction is under way afterwards.
+  void runWhole(Supplier<Runs.Filled> statement, Client client) {
+    statementBegins();
+    try (var _ = watch()) {
+      requireSound();
+      runs.execute(statement, client, state == State.IDLE, true);
+    } catch (SqlError e) {
+      failed();
+      throw e;
+    }
+  }
+
+  private Runs.Filled withoutParameters(Statement statement) {
+    Prepared prepared = engine.prepare(statement, List.of(), context());
+    if (!prepared.parameters().isEmpty()) {
+      throw new SqlError(SqlState.UNDEFINED_PARAMETER, NO_PARAMETER);
+    }
+    return new Runs.Filled(prepared, new @Nullable Object[0], false);
+  }
+
+  /// Opens the rows of a statement in the transaction under way.
+  Rows open(Runs.Filled statement) {
+    Prepared prepared = statement.prepared();
+    PastTime.goBack(this, prepared);
+    Rows rows = engine.execute(prepared, statement.parameters(), context());
+    return statement.described() ? prepared.asDescribed(rows) : rows;
+  }
+
+  /// Undoes a statement that was a transaction by itself and has lost, so that it can run again.
+  void startsAgain() {
+    failed();
+    engine.runsAgain();
+    transactionMicros = nowMicros.getAsLong();
+  }
+
+  /// Prepares a statement of the extended protocol; null for those that the session itself runs.
+  public @Nullable Prepared prepare(Statement statement, List<SqlType> declared) {
+    statementBegins();
+    requireSound();
+    if (OwnStatements.isOne(statement)) {
+      return null;
+    }
+    try (var _ = watch()) {
+      return engine.prepare(statement, declared, context());
+    }
+  }
+
+  /// Requires that a prepared statement still means something, and has the columns it was described
+  /// with.
+  public void revalidate(Prepared prepared) {
+    requireSound();
+    try (var _ = watch()) {
+      engine.revalidate(prepared, context());
+    }
+    if (prepared.isStale()) {
+      throw Prepared.resultChanged();
+    }
+  }
+
+  /// Returns how a protocol has the session's own statements described and run.
+  public OwnStatements own() {
+    return new OwnStatements(this);
+  }
+
+  /// Answers a question about names or rights, as {@link EngineSession#consult} does.
+  <T> T consult(Function<SessionContext, T> question) {
+    requireSound();
+    try (var _ = watch()) {
+      return engine.consult(context(), question);
+    }
+  }
+
+  /// Opens the rows of a prepared statement for the extended protocol.
+  ///
+  /// @param described whether the client has been told what it returns, and relies on it
+  public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
+    statementBegins();
+    requireSound();
+    beginImplicit();
+    return open(new Runs.Filled(prepared, parameters, described));
+  }
+
+  /// See {@link EngineSession#executeEach}.
+  public List<Rows> openEach(Prepared prepared, List<@Nullable Object[]> parameters) {
+    statementBegins();
+    return engine.executeEach(prepared, parameters, context());
+  }
+
+  /// Runs a prepared statement of the extended protocol as a transaction by itself. When this
+  /// returns or throws, none is under way.
+  public void runAlone(
+      Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
+    runWhole(() -> new Runs.Filled(prepared, parameters, described), client);
+  }
+
+  void beginImplicit() {
+    if (state == State.IDLE) {
+      begin(defaultMode(), true);
+    }
+  }
+
+  /// Begins the transaction that follows one which a statement has ended in its midst.
+  void beginAnother(TransactionMode wanted) {
+    transactionMicros = nowMicros.getAsLong();
+    begin(wanted, true);
+  }
+
+  void begin(TransactionMode wanted, boolean implicit) {
+    // The transaction before it may have ended in the same message.
+    transactionMicros = Math.max(transactionMicros, statementMicros);
+    engine.begin(wanted, implicit);
+    settings.begin(wanted, this::changeAtEngine);
+    state = implicit ? State.IMPLICIT : State.BLOCK;
+  }
+
+  // The engine comes first: it refuses a name that no savepoint has.
+  void savepoint(String name) {
+    settings.requireSavepoint();
+    engine.savepoint(name);
+    settings.savepoint(name);
+  }
+
+  void rollbackTo(String name) {
+    engine.rollbackTo(name);
+    settings.rollbackTo(name);
+    engine.begin(mode(), false);
+    cursors.forgetClosed();
+  }
+
+  void release(String name) {
+    engine.release(name);
+    boolean readOnly = mode().readOnly();
+    settings.release(name);
+    if (readOnly != mode().readOnly()) {
+      engine.begin(mode(), state == State.IMPLICIT);
+    }
+  }
+
+  void commit() {
+    boolean committed = false;
+    // Unlike in PostgreSQL, this is where rows are written and others are waited for.
+    try (var _ = watch()) {
+      engine.commit(this::context);
+      committed = true;
+    } finally {
+      over(committed);
+    }
+  }
+
+  private void over(boolean committed) {
+    cursors.forgetClosed();
+    settings.end(committed);
+    state = State.IDLE;
+  }
+
+  /// @throws SqlError if a statement of the block under way has failed
+  public void requireSound() {
+    if (state == State.FAILED) {
+      throw new SqlError(
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          "current transaction is aborted, commands ignored until end of transaction block");
+    }
+  }
+
+  TransactionMode defaultMode() {
+    return parsed().mode();
+  }
+
+  TransactionMode mode() {
+    return settings.mode();
+  }
+
+  /// Makes the transaction under way one of another kind.
+  void change(TransactionMode wanted) {
+    settings.mode(wanted);
+  }
+
+  private void changeAtEngine(TransactionMode wanted) {
+    if (mode().readOnly() && !wanted.readOnly() && engine.hasRead()) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "transaction read-write mode must be set before any query");
+    }
+    engine.begin(wanted, state == State.IMPLICIT);
+  }
+
+  /// Makes the implicit transaction, or the failed one, a block.
+  void block() {
+    state = State.BLOCK;
+  }
+
+  /// Ends the transaction without effect.
+  void rollback() {
+    engine.rollback();
+    over(false);
+  }
+
+  public EngineSession engine() {
+    return engine;
+  }
+
+  /// Returns whether it has declared a cursor that may be reading pages.
+  public boolean hasCursors() {
+    return state != State.IDLE && !cursors.isEmpty();
+  }
+
+  public NamedStatements named() {
+    return named;
+  }
+
+  CursorStatements cursors() {
+    return cursors;
+  }
+
+  @Override
+  public void close() {
+    named.close();
+    cursors.close(null);
+    engine.close();
+    settings.memory().close();
+  }
+}

@@ -1,0 +1,80 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What one of the {@link OwnStatements} has returned beyond its portal's limit of rows. As in
+/// PostgreSQL it runs once and to its end, so that a `FETCH` moves its cursor all the way. Owned by
+/// the session's thread.
+public final class UnsentRows implements AutoCloseable {
+  private final SqlSession session;
+  private @Nullable List<OutputColumn> columns;
+  private @Nullable String tag;
+  private @Nullable MemoryBudget memory;
+  private @Nullable ReadRows rows;
+  private long sent;
+
+  public UnsentRows(SqlSession session) {
+    this.session = session;
+  }
+
+  /// The statement returns rows, which may all be within the limit.
+  public void columns(List<OutputColumn> announced) {
+    columns = announced;
+  }
+
+  /// Keeps the rows of a batch from an index on.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53100 or 53200 if there is no room
+  public void add(Batch batch, int from) {
+    if (rows == null) {
+      memory = session.engine().memory();
+      rows = new ReadRows(Objects.requireNonNull(columns), memory.operator(_ -> {}));
+    }
+    rows.add(Cursor.part(batch, from, batch.size()));
+  }
+
+  /// The statement has succeeded.
+  public void done(String commandTag) {
+    tag = commandTag;
+  }
+
+  /// Returns whether more may be asked for: the statement returns rows, and has not failed.
+  public boolean isResumable() {
+    return columns != null && tag != null;
+  }
+
+  /// Sends the next rows, and a tag that counts just these if they are fewer than wanted.
+  ///
+  /// @return whether the tag was sent
+  public boolean send(long most, Client client) {
+    long count = 0;
+    while (count < most && rows != null && sent < rows.size()) {
+      ReadRows.Stretch stretch = rows.around(sent);
+      int from = (int) (sent - stretch.first());
+      int size = (int) Math.min(most - count, stretch.rows().size() - from);
+      client.rows(Objects.requireNonNull(columns), Cursor.part(stretch.rows(), from, from + size));
+      sent += size;
+      count += size;
+    }
+    if (count == most) {
+      return false;
+    }
+    close();
+    client.done(Objects.requireNonNull(tag).replaceFirst("\\d+$", Long.toString(count)));
+    return true;
+  }
+
+  @Override
+  public void close() {
+    rows = null;
+    if (memory != null) {
+      memory.close();
+    }
+  }
+}

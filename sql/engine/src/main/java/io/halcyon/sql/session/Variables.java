@@ -1,0 +1,385 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The variables of a `DO` or a function that can be seen at the moment, and the memory for their
+/// values. Owned by the session's thread.
+final class Variables {
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
+
+  private final MemoryBudget memory;
+  private boolean yieldToColumns;
+  private final Deque<Level> levels = new ArrayDeque<>();
+  private Map<String, BoundQuery.Given> tables = Map.of();
+  private long boundBytes;
+  private @Nullable Collation ofCall;
+
+  /// Those of one block or loop.
+  private record Level(
+      @Nullable String label, Map<String, Variable> variables, Set<String> aliases) {}
+
+  /// What has a name.
+  sealed interface Variable {}
+
+  /// A variable of one value, or a field.
+  static final class Single implements Variable {
+    final OutputColumn column;
+    boolean constant;
+    boolean notNull;
+
+    /// What the cursor that it names is opened with, if it was declared so.
+    Step.@Nullable BoundCursor bound;
+
+    private @Nullable Object value;
+    private long bytes = Footprint.ofOne(null);
+    private @Nullable Composite owner;
+
+    Single(OutputColumn column) {
+      this.column = column;
+    }
+
+    Typed typed() {
+      return new Typed(column.type(), value);
+    }
+  }
+
+  /// A variable of fields.
+  static final class Composite implements Variable {
+    /// Whether its fields stay the same, whatever is put into it.
+    final boolean fixed;
+
+    /// What it is declared as, or else what was put into it was; but for the fields.
+    SqlType named = Types.RECORD;
+
+    // Null as long as it has not had any.
+    private @Nullable List<Single> fields;
+
+    // Whether it is NULL itself, as OLD is for an INSERT; its fields are so, too, then.
+    private boolean absent;
+
+    Composite(@Nullable List<OutputColumn> columns) {
+      this.fixed = columns != null;
+      if (columns != null) {
+        shape(columns);
+      }
+    }
+
+    /// Returns one of a type of rows.
+    static Composite of(SqlType type) {
+      if (!type.isComposite()) {
+        return new Composite(null);
+      }
+      Composite row = new Composite(OutputColumn.fieldsOf(type));
+      row.named = type;
+      row.absent = true;
+      return row;
+    }
+
+    private void shape(List<OutputColumn> columns) {
+      fields = columns.stream().map(Single::new).toList();
+      fields.forEach(field -> field.owner = this);
+    }
+
+    /// Returns a type by which its fields can be named wherever its value goes: `USING`, say.
+    SqlType type() {
+      return named.withFields(
+          Objects.requireNonNull(fields).stream()
+              .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
+              .toList());
+    }
+
+    /// Returns whether its fields are just some columns.
+    boolean has(List<OutputColumn> columns) {
+      return fixed
+          && Objects.requireNonNull(fields).stream()
+              .map(field -> field.column)
+              .toList()
+              .equals(columns);
+    }
+
+    /// Returns the values of its fields; null if it is NULL.
+    @Nullable Object @Nullable [] values() {
+      return fields == null || absent ? null : fields.stream().map(field -> field.value).toArray();
+    }
+  }
+
+  /// @param yieldToColumns whether a name that is a column's means that, as in a function in SQL
+  Variables(MemoryBudget memory, boolean yieldToColumns) {
+    this.yieldToColumns = yieldToColumns;
+    this.memory = memory;
+  }
+
+  /// Makes the collation of a function's parameters the default of its local variables.
+  void collateLike(List<OutputColumn> parameters) {
+    for (OutputColumn parameter : parameters) {
+      if (parameter.type().collation() != null) {
+        ofCall = parameter.type().collation();
+      }
+    }
+  }
+
+  /// Returns the type of a local variable that is declared as one.
+  SqlType local(SqlType declared) {
+    Collation own = declared.collation();
+    return ofCall != null && (own == null || own.oid() == Collation.DEFAULT_OID)
+        ? declared.collated(ofCall)
+        : declared;
+  }
+
+  /// Lets a name that is a column's mean that from now on.
+  void yieldToColumns() {
+    yieldToColumns = true;
+  }
+
+  /// Does something during which more variables are declared.
+  <T extends @Nullable Object> T within(@Nullable String label, Supplier<T> body) {
+    levels.push(new Level(label, new HashMap<>(), new HashSet<>()));
+    try {
+      return body.get();
+    } finally {
+      Level ended = levels.pop();
+      ended.variables().keySet().removeAll(ended.aliases());
+      ended.variables().values().forEach(this::clear);
+    }
+  }
+
+  /// Does something with those variables only that could be seen where one was declared.
+  <T> T besides(Single variable, Supplier<T> body) {
+    Deque<Level> later = new ArrayDeque<>();
+    while (!variable.equals(levels.element().variables().get(variable.column.name()))) {
+      later.push(levels.pop());
+    }
+    try {
+      return body.get();
+    } finally {
+      later.forEach(levels::push);
+    }
+  }
+
+  /// Gives a variable another name.
+  ///
+  /// @throws SqlError 42704 if there is none
+  void alias(String name, List<String> other) {
+    Variable found = find(other, false);
+    if (found == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT,
+          "variable \"%s\" does not exist".formatted(String.join(".", other)));
+    }
+    declare(name, found);
+    levels.element().aliases().add(name);
+  }
+
+  /// Declares a transition table; nothing if it has no name.
+  void declareTable(@Nullable String name, List<OutputColumn> columns, List<Batch> rows) {
+    if (name != null) {
+      tables = new HashMap<>(tables);
+      tables.put(name, new BoundQuery.Given(name, columns, rows));
+    }
+  }
+
+  BoundQuery.@Nullable Given table(String name) {
+    return tables.get(name);
+  }
+
+  /// Returns what a statement knows that was put together as a text: the tables.
+  Variables onlyTables() {
+    Variables known = new Variables(memory, yieldToColumns);
+    known.tables = tables;
+    return known;
+  }
+
+  void declare(String name, Variable variable) {
+    levels.element().variables().put(name, variable);
+  }
+
+  /// Declares a variable with a value that is of its type.
+  Single declare(String name, SqlType type, @Nullable Object value) {
+    Single single = new Single(new OutputColumn(name, type, -1));
+    declare(name, single);
+    set(single, value);
+    return single;
+  }
+
+  /// @param value of its type
+  /// @throws SqlError 53200 if there is no room for it
+  void set(Single variable, @Nullable Object value) {
+    long bytes = Footprint.ofOne(value);
+    long more = bytes - variable.bytes;
+    if (more > 0) {
+      var _ = memory.reserve(more);
+    } else {
+      memory.release(-more);
+    }
+    variable.value = value;
+    variable.bytes = bytes;
+    if (variable.owner != null) {
+      variable.owner.absent = false;
+    }
+  }
+
+  /// Declares a row with values that are of its columns' types; null for NULL.
+  Composite declare(String name, List<OutputColumn> columns, @Nullable Object @Nullable [] values) {
+    Composite row = new Composite(columns);
+    declare(name, row);
+    for (int i = 0; values != null && i < values.length; i++) {
+      set(Objects.requireNonNull(row.fields).get(i), values[i]);
+    }
+    row.absent = values == null;
+    return row;
+  }
+
+  /// Returns what a variable holds.
+  static @Nullable Object valueOf(Variable variable) {
+    return switch (variable) {
+      case Single single -> single.value;
+      case Composite row -> {
+        @Nullable Object[] values = row.values();
+        yield values == null ? null : Row.of(row.type(), values);
+      }
+    };
+  }
+
+  /// Makes a row NULL.
+  void setNull(Composite row) {
+    clear(row);
+    row.absent = true;
+  }
+
+  /// Returns the variable that an expression is nothing but the name of; null if it is more.
+  @Nullable Variable named(String expression) {
+    return PLAIN_NAME.matcher(expression).matches()
+        ? find(List.of(expression.toLowerCase(Locale.ROOT)), false)
+        : null;
+  }
+
+  /// Returns the fields that are to take a row of some columns.
+  List<Single> fieldsFor(Composite variable, SqlType type, List<OutputColumn> columns) {
+    if (!variable.fixed) {
+      clear(variable);
+      variable.named = type.isComposite() ? type : Types.RECORD;
+      variable.shape(columns);
+    }
+    return Objects.requireNonNull(variable.fields);
+  }
+
+  private void clear(Variable variable) {
+    switch (variable) {
+      case Single single -> set(single, null);
+      case Composite row when row.fields != null -> row.fields.forEach(this::clear);
+      case Composite _ -> {}
+    }
+  }
+
+  /// Returns what a name means that is assigned to.
+  ///
+  /// @throws SqlError 42601 if it means nothing
+  Variable target(List<String> name) {
+    Variable found = find(name, true);
+    if (found == null) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "\"%s\" is not a known variable".formatted(String.join(".", name)));
+    }
+    return found;
+  }
+
+  /// See {@link SessionServices#variable}.
+  @Nullable BoundExpression value(List<String> name, boolean required, Position at) {
+    return switch (yieldToColumns && !required ? null : find(name, required)) {
+      case null -> null;
+      case Single single -> constant(single, at);
+      case Composite row when row.fields == null ->
+          new BoundExpression.Constant(at, Types.RECORD, -1, null);
+      case Composite row when row.absent -> new BoundExpression.Constant(at, row.type(), -1, null);
+      case Composite row -> {
+        List<Single> fields = Objects.requireNonNull(row.fields);
+        yield new BoundExpression.RowConstructor(
+            at,
+            row.type(),
+            -1,
+            fields.stream().map(field -> constant(field, at)).toList(),
+            fields.stream().map(field -> field.column.name()).toList());
+      }
+    };
+  }
+
+  /// Returns the sum of the sizes of all values that have gone into statements so far.
+  long boundBytes() {
+    return boundBytes;
+  }
+
+  private BoundExpression constant(Single variable, Position at) {
+    boundBytes += variable.bytes;
+    return new BoundExpression.Constant(
+        at, variable.column.type(), variable.column.modifier(), variable.value);
+  }
+
+  /// Finds `variable`, `variable.field`, or one of these behind a label.
+  private @Nullable Variable find(List<String> name, boolean required) {
+    for (Level level : levels) {
+      Variable found = find(level, name, required);
+      if (found == null && name.size() > 1 && name.getFirst().equals(level.label())) {
+        found = find(level, name.subList(1, name.size()), required);
+      }
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Variable find(Level level, List<String> name, boolean required) {
+    Variable found = level.variables().get(name.getFirst());
+    if (name.size() == 1) {
+      return found;
+    }
+    if (name.size() > 2 || !(found instanceof Composite row)) {
+      return null;
+    }
+    for (Single field : Objects.requireNonNullElse(row.fields, List.<Single>of())) {
+      if (field.column.name().equals(name.getLast())) {
+        return field;
+      }
+    }
+    if (!required) {
+      return null;
+    }
+    throw row.fields == null
+        ? new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "record \"%s\" is not assigned yet".formatted(name.getFirst()))
+            .withDetail("The tuple structure of a not-yet-assigned record is indeterminate.")
+        : new SqlError(
+            SqlState.UNDEFINED_COLUMN,
+            "record \"%s\" has no field \"%s\"".formatted(name.getFirst(), name.getLast()));
+  }
+}

@@ -1,0 +1,39 @@
+package io.halcyon.sql.settings;
+
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The values of `client_min_messages`, from the one that lets most through.
+enum MessageLevel {
+  DEBUG5,
+  DEBUG4,
+  DEBUG3,
+  DEBUG2,
+  DEBUG1,
+  LOG,
+  INFO,
+  NOTICE,
+  WARNING,
+  ERROR;
+
+  /// Returns the level that a setting's value names; null if there is none.
+  static @Nullable MessageLevel ofSetting(String text) {
+    return text.equalsIgnoreCase("debug")
+        ? DEBUG2
+        : Arrays.stream(values())
+            .filter(level -> level.name().equalsIgnoreCase(text))
+            .findFirst()
+            .orElse(null);
+  }
+
+  String setting() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns whether a client that has set this level is sent a message; `INFO` always is.
+  boolean admits(String severity) {
+    MessageLevel level = severity.equals("DEBUG") ? DEBUG1 : valueOf(severity);
+    return level == INFO || level.compareTo(this) >= 0;
+  }
+}

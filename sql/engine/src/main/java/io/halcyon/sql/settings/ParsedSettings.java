@@ -1,0 +1,53 @@
+package io.halcyon.sql.settings;
+
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.text.scalar.Encoding;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The settings that every statement needs, read from their texts once.
+///
+/// @param mode of a transaction that says nothing of its own
+public record ParsedSettings(
+    Acting acting,
+    ZoneId zone,
+    SessionContext.DateOrder dateOrder,
+    int extraFloatDigits,
+    List<String> searchPath,
+    TransactionMode mode,
+    long statementTimeoutMillis,
+    Encoding clientEncoding) {
+  static ParsedSettings of(Settings settings, Acting acting) {
+    return new ParsedSettings(
+        acting,
+        ZoneSetting.zone(settings.get("TimeZone")),
+        SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
+        Integer.parseInt(settings.get("extra_float_digits")),
+        path(settings.get("search_path"), acting),
+        Modes.ofSettings(settings),
+        Long.parseLong(settings.get("statement_timeout")),
+        Encoding.valueOf(settings.get("client_encoding")));
+  }
+
+  private static List<String> path(String text, Acting acting) {
+    List<String> path = new ArrayList<>();
+    for (String name : QuotedName.list(text)) {
+      String meant = name.equals("$user") ? acting.user() : name;
+      if (!meant.isEmpty()) {
+        path.add(meant);
+      }
+    }
+    // Else they would come first, and any caller could put a table with a trigger in the place of
+    // one.
+    String temporary = SchemaDescriptor.TEMPORARY.name();
+    if (acting.reason() == Acting.Reason.DEFINER && !path.contains(temporary)) {
+      path.add(temporary);
+    }
+    return List.copyOf(path);
+  }
+}

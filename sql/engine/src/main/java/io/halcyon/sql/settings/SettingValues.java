@@ -1,0 +1,410 @@
+package io.halcyon.sql.settings;
+
+import io.halcyon.sql.context.VectorSettings;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.privilege.ReplicationRole;
+import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.text.Trigrams;
+import io.halcyon.sql.text.scalar.Encoding;
+import java.math.BigDecimal;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The settings and their valid values. Those in {@link #defaults} are implemented. Of PostgreSQL's
+/// others, one that would change results accepts only its default, and the rest have no effect.
+/// Stateless.
+public final class SettingValues {
+  private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private static final Set<String> READ_ONLY =
+      Set.of(
+          "server_version",
+          "server_version_num",
+          "server_encoding",
+          "in_hot_standby",
+          "is_superuser",
+          "integer_datetimes",
+          "max_identifier_length",
+          "lc_collate",
+          "lc_ctype",
+          "block_size",
+          "max_index_keys",
+          "max_prepared_transactions");
+
+  /// Any other value would change results or behaviour, and is refused.
+  private static final Set<String> DEFAULT_ONLY =
+      Set.of(
+          "array_nulls",
+          "exit_on_error",
+          "idle_session_timeout",
+          "local_preload_libraries",
+          "session_preload_libraries",
+          "timezone_abbreviations",
+          "transform_null_equals");
+
+  /// Defaults that differ from PostgreSQL's compiled-in ones.
+  private static final Map<String, String> OVERRIDES =
+      Map.of("jit", "off", "timezone_abbreviations", "Default");
+
+  /// Locales whose names of days and months, and separators of digits, are those of `C`.
+  private static final Pattern ENGLISH_LOCALE = Pattern.compile("(?i)(C|POSIX|en[_-]US)(\\..*)?");
+
+  /// Kept in milliseconds.
+  private static final Set<String> TIMES =
+      Set.of("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
+
+  private static final Pattern TIME =
+      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\s*(d|h|min|s|ms)?");
+  private static final List<String> UNITS = List.of("d", "h", "min", "s", "ms");
+  private static final List<Long> UNIT_MILLIS =
+      List.of(86_400_000L, 3_600_000L, 60_000L, 1_000L, 1L);
+
+  static {
+    String[] defaults = {
+      "application_name",
+      "",
+      "backslash_quote",
+      "safe_encoding",
+      "block_size",
+      "8192",
+      "bytea_output",
+      "hex",
+      "check_function_bodies",
+      "on",
+      "client_encoding",
+      "UTF8",
+      "client_min_messages",
+      "notice",
+      "DateStyle",
+      "ISO, MDY",
+      "default_table_access_method",
+      "heap",
+      "default_tablespace",
+      "",
+      "default_transaction_deferrable",
+      "off",
+      Configuration.SETTING,
+      "pg_catalog.english",
+      "default_transaction_isolation",
+      "serializable",
+      "default_transaction_read_only",
+      "off",
+      "default_with_oids",
+      "off",
+      "extra_float_digits",
+      "1",
+      "idle_in_transaction_session_timeout",
+      "0",
+      "in_hot_standby",
+      "off",
+      "integer_datetimes",
+      "on",
+      "IntervalStyle",
+      "postgres",
+      "is_superuser",
+      "on",
+      "job_rows_per_second",
+      "0",
+      "lc_collate",
+      "C",
+      "lc_ctype",
+      "C.UTF-8",
+      "lc_messages",
+      "C",
+      "lc_monetary",
+      "C",
+      "lc_numeric",
+      "C",
+      "lc_time",
+      "C",
+      "lock_timeout",
+      "0",
+      "max_identifier_length",
+      "63",
+      "max_index_keys",
+      "32",
+      "max_prepared_transactions",
+      "0",
+      "password_encryption",
+      "scram-sha-256",
+      RuleName.SETTING,
+      "",
+      "role",
+      "none",
+      "row_security",
+      "on",
+      "search_path",
+      "\"$user\", public",
+      "server_encoding",
+      "UTF8",
+      "server_version",
+      "15.0 (Halcyon)",
+      "server_version_num",
+      "150000",
+      "session_authorization",
+      "",
+      "session_replication_role",
+      "origin",
+      "standard_conforming_strings",
+      "on",
+      "statement_timeout",
+      "0",
+      "TimeZone",
+      "UTC",
+      "transaction_deferrable",
+      "off",
+      "transaction_isolation",
+      "serializable",
+      "transaction_read_only",
+      "off",
+      "transaction_timeout",
+      "0",
+    };
+    for (int i = 0; i < defaults.length; i += 2) {
+      DEFAULTS.put(defaults[i], defaults[i + 1]);
+    }
+    DEFAULTS.putAll(VectorSettings.defaults());
+    DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
+  }
+
+  private SettingValues() {}
+
+  static Map<String, String> defaults() {
+    return Collections.unmodifiableMap(DEFAULTS);
+  }
+
+  static boolean isFixed(String name) {
+    return READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
+  }
+
+  /// Returns whether setting it deserves a notice. `pg_dump` sets the exceptions.
+  public static boolean needsNotice(String name) {
+    return isIgnored(name)
+        && !name.matches(
+            "(?i)xmloption|synchronize_seqscans|escape_string_warning|quote_all_identifiers");
+  }
+
+  /// Returns whether a setting is accepted and has no effect.
+  public static boolean isIgnored(String name) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition != null
+        && !DEFAULTS.containsKey(name)
+        && !DEFAULT_ONLY.contains(definition.name())
+        && !name.equalsIgnoreCase(Settings.MAX_CONNECTIONS);
+  }
+
+  /// Returns the value of a setting that nothing has set; null if there is no such setting.
+  public static @Nullable String defaultOf(String name) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition == null
+            || DEFAULTS.containsKey(name)
+            || name.equalsIgnoreCase(Settings.MAX_CONNECTIONS)
+        ? DEFAULTS.get(name)
+        : OVERRIDES.getOrDefault(definition.name(), definition.initial());
+  }
+
+  /// Returns a value as it is kept.
+  ///
+  /// @param name in small letters
+  /// @param before what it is now
+  /// @throws SqlError 22023 if it is none of that setting, 0A000 if it cannot be honoured
+  static String checked(String name, String text, String before) {
+    VectorSettings.requireValid(name, text);
+    return switch (name) {
+      case "client_encoding" ->
+          Encoding.named(text, "invalid value for parameter \"client_encoding\": \"%s\"").name();
+      case "datestyle" -> dateStyle(text, before);
+      case "timezone" -> zone(text);
+      case "intervalstyle" ->
+          oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601");
+      case ReplicationRole.SETTING -> oneOf(name, text, "origin", "replica", "local");
+      case "password_encryption" -> only(name, text, "scram-sha-256");
+      case "default_with_oids" -> only(name, truth(name, text), "off");
+      // Every dump by PostgreSQL 17 and later switches it off.
+      case "transaction_timeout" -> only(name, Long.toString(millis(name, text)), "0");
+      case RuleName.SETTING -> {
+        var _ = RuleName.parse(text);
+        yield text;
+      }
+
+      case "standard_conforming_strings" -> onlyOn(name, text);
+      case "row_security",
+          "enable_indexscan",
+          "default_transaction_read_only",
+          "default_transaction_deferrable",
+          "check_function_bodies",
+          "escape_string_warning",
+          "quote_all_identifiers",
+          "synchronize_seqscans",
+          "transaction_deferrable",
+          "transaction_read_only" ->
+          truth(name, text);
+      case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
+      case "extra_float_digits" -> digits(text);
+      case Configuration.SETTING -> "pg_catalog." + Configuration.named(text).sqlName();
+      case Trigrams.THRESHOLD -> share(name, text);
+      case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
+      case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
+      case "job_rows_per_second" -> count(name, text);
+      case "client_min_messages" -> messageLevel(text).setting();
+      case "lc_messages" -> text.isEmpty() ? "C" : text;
+      case "lc_monetary", "lc_numeric", "lc_time" ->
+          text.isEmpty()
+              ? "C"
+              : ENGLISH_LOCALE.matcher(text).matches() ? text : only(name, text, "C");
+      default ->
+          TIMES.contains(name)
+              ? Long.toString(millis(name, text))
+              : byDefinition(name, text, before);
+    };
+  }
+
+  private static String byDefinition(String name, String text, String before) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    if (definition == null) {
+      return text;
+    }
+    definition.requireSettable();
+    String value = definition.parse(text);
+    return DEFAULT_ONLY.contains(name) ? only(name, value, before) : value;
+  }
+
+  static SqlError invalid(String name, String text) {
+    return new SqlError(
+        SqlState.INVALID_PARAMETER_VALUE,
+        "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
+  }
+
+  private static String count(String name, String text) {
+    if (!text.strip().matches("[0-9]{1,9}")) {
+      throw invalid(name, text).withHint("Give a whole number below a billion, or 0 for no limit.");
+    }
+    return Integer.valueOf(text.strip()).toString();
+  }
+
+  private static String share(String name, String text) {
+    String number = text.strip();
+    if (!number.matches("([0-9]{1,20}(\\.[0-9]{0,20})?|\\.[0-9]{1,20})([eE]-?[0-9]{1,2})?")
+        || Double.parseDouble(number) > 1) {
+      throw invalid(name, text).withHint("Give a number from 0 to 1.");
+    }
+    return new BigDecimal(number).stripTrailingZeros().toPlainString();
+  }
+
+  static MessageLevel messageLevel(String text) {
+    MessageLevel level = MessageLevel.ofSetting(text);
+    if (level == null) {
+      throw invalid("client_min_messages", text);
+    }
+    return level;
+  }
+
+  private static String dateStyle(String text, String before) {
+    String order = before.substring("ISO, ".length());
+    for (String word : text.split(",")) {
+      String plain = word.strip().toUpperCase(Locale.ROOT);
+      switch (plain) {
+        case "ISO" -> {
+          // The only way in which dates are written.
+        }
+        case "MDY", "US", "NONEURO", "NONEUROPEAN" -> order = "MDY";
+        case "DMY", "EURO", "EUROPEAN" -> order = "DMY";
+        case "YMD" -> order = "YMD";
+        case "SQL", "POSTGRES", "GERMAN" -> throw SqlError.unsupported("DateStyle " + plain);
+        default -> throw invalid("DateStyle", text);
+      }
+    }
+    return "ISO, " + order;
+  }
+
+  private static String zone(String text) {
+    String canonical = ZoneSetting.canonical(text);
+    if (canonical == null) {
+      throw invalid("TimeZone", text);
+    }
+    return canonical;
+  }
+
+  private static String only(String name, String text, String value) {
+    if (!text.equalsIgnoreCase(value)) {
+      throw SqlError.unsupported(name + " \"" + text + "\"");
+    }
+    return value;
+  }
+
+  static String oneOf(String name, String text, String... values) {
+    String plain = text.toLowerCase(Locale.ROOT);
+    if (!List.of(values).contains(plain)) {
+      throw invalid(name, text).withHint("Available values: " + String.join(", ", values) + ".");
+    }
+    return plain;
+  }
+
+  private static String onlyOn(String name, String text) {
+    if (!truth(name, text).equals("on")) {
+      throw SqlError.unsupported("switching off " + name);
+    }
+    return "on";
+  }
+
+  static String truth(String name, String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "on", "true", "yes", "1", "t", "y" -> "on";
+      case "off", "false", "no", "0", "f", "n" -> "off";
+      default ->
+          throw new SqlError(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "parameter \"%s\" requires a Boolean value".formatted(name));
+    };
+  }
+
+  private static String isolation(String name, String text) {
+    String plain = text.toLowerCase(Locale.ROOT).strip();
+    return switch (plain) {
+      case "serializable", "repeatable read", "read committed", "read uncommitted" -> plain;
+      default -> throw invalid(name, text);
+    };
+  }
+
+  private static long millis(String name, String text) {
+    Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
+    if (!time.matches()) {
+      throw invalid(name, text);
+    }
+    String unit = Objects.requireNonNullElse(time.group(2), "ms");
+    return Math.round(Double.parseDouble(time.group(1)) * UNIT_MILLIS.get(UNITS.indexOf(unit)));
+  }
+
+  /// Returns a value as `SHOW` has it: a quantity in the greatest unit that keeps it whole.
+  public static String shown(String name, String value) {
+    SettingDefinition definition = SettingDefinition.find(name);
+    return definition == null ? value : SettingUnits.format(value, definition.unit());
+  }
+
+  private static String digits(String text) {
+    try {
+      int digits = Integer.parseInt(text.strip());
+      if (digits >= -15 && digits <= 3) {
+        return Integer.toString(digits);
+      }
+    } catch (NumberFormatException e) {
+      throw invalid("extra_float_digits", text);
+    }
+    throw invalid("extra_float_digits", text);
+  }
+
+  /// Returns the notice for a setting that {@link #isIgnored}.
+  public static SqlError noEffect(String name) {
+    return new SqlError(
+        SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name));
+  }
+}

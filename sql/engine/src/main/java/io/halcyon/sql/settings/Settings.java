@@ -1,0 +1,420 @@
+package io.halcyon.sql.settings;
+
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.SetRole;
+import io.halcyon.sql.storage.Savepoints;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.type.Collation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
+public final class Settings {
+  static final String MAX_CONNECTIONS = "max_connections";
+
+  /// What clients are told of when they connect, and whenever it changes.
+  private static final List<String> REPORTED =
+      List.of(
+          "server_version",
+          "server_encoding",
+          "client_encoding",
+          "application_name",
+          "default_transaction_read_only",
+          "in_hot_standby",
+          "is_superuser",
+          "session_authorization",
+          "DateStyle",
+          "IntervalStyle",
+          "TimeZone",
+          "integer_datetimes",
+          "standard_conforming_strings");
+
+  private final String user;
+  // While a function runs for another than the session would.
+  private @Nullable Acting pinned;
+  private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  // Copied by transactions, so it holds a setting without effect only once that has been set.
+  private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  // Null between transactions.
+  private @Nullable TransactionMode mode;
+  private Consumer<TransactionMode> changeMode = _ -> {};
+  // Null until the transaction changes anything, which few do.
+  private @Nullable SortedMap<String, String> beforeTransaction;
+  private @Nullable ParsedSettings parsed;
+  private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  // A copy of the values, for all savepoints until they change.
+  private @Nullable Map<String, String> saved;
+  private final Savepoints<Savepoint> savepoints = new Savepoints<>();
+
+  private final Map<String, String> told = new HashMap<>();
+  private boolean allTold;
+  private final SettingMemory memory = new SettingMemory(this::bytes);
+
+  private record Savepoint(
+      Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
+
+  public Settings(String user, Map<String, String> asked) {
+    this.user = user;
+    initial.putAll(SettingValues.defaults());
+    initial.put("session_authorization", user);
+    values.putAll(initial);
+    asked.forEach((name, value) -> {
+      if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
+        throw SqlError.unsupported("session_authorization as a connection parameter");
+      }
+      set(name, StoredSettings.usable(name, value));
+      initial.put(name, get(name));
+    });
+  }
+
+  /// Defines `max_connections`, which only sessions of the PostgreSQL protocol have. Called before
+  /// the first statement.
+  public void connectionsMax(int count) {
+    initial.put(MAX_CONNECTIONS, Integer.toString(count));
+    values.put(MAX_CONNECTIONS, Integer.toString(count));
+  }
+
+  /// Shows the locale of the session's database, if it is one of the C library. Called before the
+  /// first statement.
+  public void locale(@Nullable Collation collation) {
+    if (collation != null && collation.provider() == Collation.Provider.LIBC) {
+      for (String name : List.of("lc_collate", "lc_ctype")) {
+        initial.put(name, collation.locale());
+        values.put(name, collation.locale());
+      }
+    }
+  }
+
+  /// Returns the value in a map, or else the default, which is empty for a custom setting.
+  private static String valueIn(Map<String, String> settings, String name) {
+    String value = settings.get(name);
+    return value != null ? value : Objects.requireNonNullElse(SettingValues.defaultOf(name), "");
+  }
+
+  /// Returns a setting's value.
+  ///
+  /// @throws SqlError if there is none of that name
+  public String get(String name) {
+    String value = find(name);
+    if (value == null) {
+      throw unknown(name);
+    }
+    return value;
+  }
+
+  /// Returns the encoding of the text that the client sends and receives.
+  public Encoding clientEncoding() {
+    return parsed().clientEncoding();
+  }
+
+  /// Returns a name with the capitals that the setting has.
+  public String canonical(String name) {
+    return values.keySet().stream().filter(name::equalsIgnoreCase).findAny().orElse(name);
+  }
+
+  public @Nullable String find(String name) {
+    String value = Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
+    return value == null ? SettingValues.defaultOf(name) : value;
+  }
+
+  /// Returns how the transaction under way is run, or else how the next one would be.
+  public TransactionMode mode() {
+    return mode == null ? Modes.ofSettings(this) : mode;
+  }
+
+  /// Makes the transaction under way one of another kind.
+  ///
+  /// @throws SqlError if it is too late for that
+  public void mode(TransactionMode wanted) {
+    changeMode.accept(wanted);
+    mode = wanted;
+  }
+
+  /// Returns those that every statement needs.
+  public ParsedSettings parsed() {
+    if (parsed == null) {
+      parsed = ParsedSettings.of(this, acting());
+    }
+    return parsed;
+  }
+
+  private Acting acting() {
+    if (pinned != null) {
+      return pinned;
+    }
+    String role = get(SetRole.SETTING);
+    String sessionUser = get(SetRole.AUTHORIZATION);
+    String current = role.equals(SetRole.NONE) ? sessionUser : role;
+    boolean itself = current.equals(user) && sessionUser.equals(user);
+    return new Acting(
+        current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
+  }
+
+  /// Has a function do its work on somebody's behalf, whatever the role is.
+  public <R extends @Nullable Object> R as(Acting acting, Supplier<R> work) {
+    Acting outer = pinned;
+    pinned = new Acting(acting.user(), get(SetRole.AUTHORIZATION), acting.reason(), user);
+    parsed = null;
+    try {
+      return work.get();
+    } finally {
+      pinned = outer;
+      parsed = null;
+    }
+  }
+
+  /// Returns the values to whoever is about to change them.
+  private Map<String, String> changing() {
+    if (mode != null && beforeTransaction == null) {
+      beforeTransaction = new TreeMap<>(values);
+    }
+    parsed = null;
+    saved = null;
+    allTold = false;
+    return values;
+  }
+
+  private void put(String name, String value) {
+    if (Modes.isProperty(name)) {
+      if (mode != null) {
+        mode(Modes.withProperty(mode, name, value));
+      }
+      return;
+    }
+    if (pinned != null && SetRole.isIdentity(name)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "cannot set parameter \"%s\" within security-definer function"
+              .formatted(canonical(name)));
+    }
+    SettingBounds.require(values, name, value);
+    memory.grow(SettingMemory.places(2) + SettingMemory.of(name) + SettingMemory.of(value));
+    beforeLocal.remove(name);
+    changing().put(name, value);
+  }
+
+  /// Returns all settings with what is known of them.
+  public List<SessionServices.Setting> list() {
+    List<SessionServices.Setting> list = new ArrayList<>();
+    all()
+        .forEach((name, value) -> {
+          boolean fixed = SettingValues.isFixed(name);
+          // As in PostgreSQL, custom settings are not listed.
+          if (!name.contains(".") || SettingValues.defaultOf(name) != null) {
+            list.add(new SessionServices.Setting(name, value, valueIn(initial, name), fixed));
+          }
+        });
+    return list;
+  }
+
+  /// Returns all settings.
+  public Map<String, String> all() {
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    SettingDefinition.all().forEach(each -> all.put(each.name(), ""));
+    all.remove(MAX_CONNECTIONS);
+    all.putAll(values);
+    all.replaceAll((name, _) -> get(name));
+    return all;
+  }
+
+  private static SqlError unknown(String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"%s\"".formatted(name));
+  }
+
+  /// Sets a setting for the session.
+  public void set(String name, String text) {
+    if (find(name) == null) {
+      if (name.contains(".")) {
+        put(name, text);
+        return;
+      }
+      throw unknown(name);
+    }
+    if (SettingValues.isFixed(name)) {
+      throw new SqlError(
+          SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
+    }
+
+    put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
+  }
+
+  /// Sets a setting until the transaction ends.
+  public void setLocal(String name, String text) {
+    String before = beforeLocal.getOrDefault(name, valueIn(values, name));
+    set(name, text);
+    beforeLocal.put(name, before);
+  }
+
+  /// Has a function do its work with settings of its own. A `SET` without `LOCAL` in it lasts.
+  public <R extends @Nullable Object> R with(Map<String, String> own, Supplier<R> work) {
+    Map<String, String> outer = new HashMap<>();
+    Map<String, String> outerLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    outerLocal.putAll(beforeLocal);
+    try {
+      own.forEach((name, value) -> {
+        outer.put(name, valueIn(values, name));
+        setLocal(name, StoredSettings.usable(name, value));
+      });
+      return work.get();
+    } finally {
+      outer.forEach((name, value) -> {
+        if (beforeLocal.containsKey(name)) {
+          changing().put(name, value);
+          beforeLocal.compute(name, (_, _) -> outerLocal.get(name));
+        }
+      });
+    }
+  }
+
+  /// Does another's work, which must not choose the search path, say, of what the session does
+  /// next.
+  public <R> R undoneAfter(Supplier<R> work) {
+    Map<String, String> outer = Map.copyOf(values);
+    Map<String, String> outerLocal = Map.copyOf(beforeLocal);
+    try {
+      return work.get();
+    } finally {
+      restore(outer, outerLocal);
+    }
+  }
+
+  private void restore(Map<String, String> earlier, Map<String, String> earlierLocal) {
+    changing().replaceAll((setting, _) -> valueIn(earlier, setting));
+    beforeLocal.clear();
+    beforeLocal.putAll(earlierLocal);
+  }
+
+  /// Sets a setting back to what the session began with.
+  public void reset(String name) {
+    put(name, initial(name));
+  }
+
+  /// Returns what the session began with.
+  public String initial(String name) {
+    if (!name.contains(".") && find(name) == null) {
+      throw unknown(name);
+    }
+    return valueIn(initial, name);
+  }
+
+  /// As in PostgreSQL the role stays.
+  public void resetAll() {
+    beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
+    changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
+  }
+
+  /// A transaction begins.
+  ///
+  /// @param change is asked before its mode is changed, and may refuse by an {@link SqlError}
+  public void begin(TransactionMode first, Consumer<TransactionMode> change) {
+    mode = first;
+    changeMode = change;
+    beforeTransaction = null;
+    beforeLocal.clear();
+  }
+
+  /// Makes room for a savepoint.
+  ///
+  /// @throws SqlError 54000 or 53200 if there is none
+  public void requireSavepoint() {
+    SettingBounds.requireSavepoint(savepoints.count());
+    int copied = beforeLocal.size() + (saved == null ? values.size() : 0);
+    memory.grow(SettingBounds.SAVEPOINT_BYTES + SettingMemory.places(copied));
+  }
+
+  public SettingMemory memory() {
+    return memory;
+  }
+
+  private long bytes() {
+    Stream<Map<String, String>> now =
+        Stream.of(
+            initial,
+            values,
+            beforeLocal,
+            beforeTransaction == null ? values : beforeTransaction,
+            saved == null ? values : saved);
+    Stream<Map<String, String>> kept =
+        savepoints.states().flatMap(each -> Stream.of(each.values(), each.beforeLocal()));
+    return SettingMemory.of(Stream.concat(now, kept))
+        + (long) SettingBounds.SAVEPOINT_BYTES * savepoints.count();
+  }
+
+  public void savepoint(String name) {
+    saved = saved == null ? Map.copyOf(values) : saved;
+    savepoints.add(name, new Savepoint(saved, Map.copyOf(beforeLocal), mode()));
+  }
+
+  /// Undoes what was set since a savepoint that there is.
+  public void rollbackTo(String name) {
+    Savepoint then = savepoints.backTo(name);
+    restore(then.values(), then.beforeLocal());
+    mode = then.mode();
+  }
+
+  /// Forgets a savepoint that there is, and all later ones. `READ ONLY` since then ends with it.
+  public void release(String name) {
+    mode = savepoints.backTo(name).mode();
+    savepoints.release(name);
+  }
+
+  /// A transaction ends.
+  public void end(boolean committed) {
+    if (!committed && beforeTransaction != null) {
+      values = beforeTransaction;
+      allTold = false;
+      parsed = null;
+    } else if (!beforeLocal.isEmpty()) {
+      changing().putAll(beforeLocal);
+    }
+    mode = null;
+    savepoints.clear();
+    saved = null;
+    beforeTransaction = null;
+    beforeLocal.clear();
+    memory.shrink();
+  }
+
+  /// Tells a client those of the settings that it wants to know of which have other values than it
+  /// was told, however that has come about. To be called before it is told that it may go on.
+  public void tell(Client client) {
+    if (!allTold) {
+      allTold = true;
+      for (String name : REPORTED) {
+        String value = get(name);
+        if (!value.equals(told.put(name, value))) {
+          client.setting(name, value);
+        }
+      }
+    }
+  }
+
+  /// Sends a warning, if the client wants those.
+  public void warn(Client client, String sqlState, String message) {
+    notice(client, "WARNING", new SqlError(sqlState, message));
+  }
+
+  /// Sends a message that is no error, if the client wants those of its severity.
+  public void notice(Client client, String severity, SqlError notice) {
+    if (SettingValues.messageLevel(get("client_min_messages")).admits(severity)) {
+      client.notice(severity, notice);
+    }
+  }
+}

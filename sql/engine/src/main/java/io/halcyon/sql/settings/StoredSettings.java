@@ -1,0 +1,119 @@
+package io.halcyon.sql.settings;
+
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.ReplicationRole;
+import io.halcyon.sql.text.scalar.BytesText;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Settings that are kept with a role, a database or a function. They are checked when they are
+/// stored: one that is wrong would keep everybody out. Stateless.
+public final class StoredSettings {
+  /// Every router holds the whole catalog, and any user may store settings of his own.
+  private static final int CHARS_MAX = 16_384;
+
+  private static final Set<String> OF_ONE_SESSION = Set.of("role", "session_authorization");
+
+  /// The cluster version from which every router knows all of PostgreSQL's settings.
+  private static final int ALL_SETTINGS = 14;
+
+  /// Settings that earlier releases know, and stored with any value.
+  private static final Pattern ONCE_UNCHECKED =
+      Pattern.compile(
+          "(?i)constraint_exclusion|(cpu_\\w+|random_page|seq_page)_cost|effective_cache_size|jit"
+              + "|enable_((bitmap|index|indexonly|seq)scan|hashagg|(hash|merge)join|nestloop|sort)"
+              + "|(from|join)_collapse_limit|(maintenance_)?work_mem|plan_cache_mode|temp_buffers"
+              + "|max_parallel_(maintenance_workers|workers_per_gather)|synchronous_commit"
+              + "|lc_(monetary|numeric|time)|xmloption|backslash_quote");
+
+  private StoredSettings() {}
+
+  /// Returns a value with which a session or function starts, or the default if an earlier release
+  /// may have stored it unchecked and it is invalid. An error would lock the role out.
+  static String usable(String name, String value) {
+    String initial = SettingValues.defaultOf(name);
+    if (initial == null || !ONCE_UNCHECKED.matcher(name).matches()) {
+      return value;
+    }
+    try {
+      return SettingValues.checked(name.toLowerCase(Locale.ROOT), value, initial);
+    } catch (SqlError invalid) {
+      return initial;
+    }
+  }
+
+  /// Returns whether a router of an earlier release would refuse to start a session with it.
+  private static boolean isNew(String name, String value) {
+    if (name.equalsIgnoreCase(BytesText.SETTING)) {
+      return !value.equalsIgnoreCase("hex");
+    }
+    boolean known =
+        SettingValues.defaults().containsKey(name)
+            || ONCE_UNCHECKED.matcher(name).matches()
+            || (SettingValues.isIgnored(name) && !SettingValues.needsNotice(name));
+    return !known && !name.contains(".");
+  }
+
+  /// Returns settings as a `SET` or `RESET` leaves them.
+  ///
+  /// @param level the cluster version
+  /// @throws SqlError if there is no such setting, it takes no such value, or not from this user
+  public static Map<String, String> changed(
+      Map<String, String> before, SessionStatement change, SessionContext session, int level) {
+    Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    after.putAll(before);
+    switch (change) {
+      case SessionStatement.Reset(_, String name) when name == null -> after.clear();
+      case SessionStatement.Reset(_, String name) -> after.remove(name);
+      case SessionStatement.Set set when set.values().isEmpty() -> after.remove(set.name());
+      case SessionStatement.Set set ->
+          put(after, set.name(), SettingText.of(set.name(), set.values()), session);
+      case SessionStatement.SetFromCurrent(_, _, String name) ->
+          put(
+              after,
+              name,
+              Objects.requireNonNullElse(session.services().setting(name), ""),
+              session);
+      default -> throw SqlError.unsupported("storing this kind of setting", change.at());
+    }
+    if (level < ALL_SETTINGS
+        && after.entrySet().stream().anyMatch(each -> isNew(each.getKey(), each.getValue()))) {
+      throw CatalogLevel.tooLow();
+    }
+    return Map.copyOf(after);
+  }
+
+  private static void put(
+      Map<String, String> all, String name, String value, SessionContext session) {
+    if (OF_ONE_SESSION.contains(name.toLowerCase(Locale.ROOT)) || Modes.isProperty(name)) {
+      throw SqlError.unsupported("storing the parameter \"%s\"".formatted(name));
+    }
+    if (ReplicationRole.isReplica(name, value)) {
+      ReplicationRole.require(session.services().superuser());
+    }
+    Settings checked = new Settings(session.user(), Map.of());
+    checked.set(name, value);
+    // A dump would write an empty list, which is no statement.
+    boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");
+    all.put(checked.canonical(name), noPath ? "\"\"" : value);
+    if (all.entrySet().stream()
+            .mapToLong(each -> each.getKey().length() + (long) each.getValue().length())
+            .sum()
+        > CHARS_MAX) {
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "the stored settings of one object may have %d characters".formatted(CHARS_MAX));
+    }
+    if (SettingValues.needsNotice(name)) {
+      session.services().notice(SettingValues.noEffect(name));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Defaults as PostgreSQL shows them. ORMs take those of constants apart, and give their values to
+/// new objects: `FALSE` for `false` makes that NULL. Stateless.
+final class DefaultTexts {
+  private DefaultTexts() {}
+
+  /// Returns that of a column, sequences by their names; null if it has none.
+  ///
+  /// @param path names of schemas whose objects need no schema before their names
+  static @Nullable String of(
+      TableDescriptor table, ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
+    return of(
+        column.defaultText(), column.sqlType(), ExpressionTexts.Over.table(table), path, catalog);
+  }
+
+  /// Returns a default of a type likewise.
+  static @Nullable String of(
+      @Nullable String stored, SqlType type, List<String> path, CatalogSnapshot catalog) {
+    return of(stored, type, ExpressionTexts.Over.NOTHING, path, catalog);
+  }
+
+  private static @Nullable String of(
+      @Nullable String stored,
+      SqlType type,
+      ExpressionTexts.Over over,
+      List<String> path,
+      CatalogSnapshot catalog) {
+    if (stored == null) {
+      return null;
+    }
+    return switch (new Parser(ParserConfig.DEFAULT).expression(stored)) {
+      case Expression.BooleanLiteral(_, boolean value) -> Boolean.toString(value);
+      case Expression.Null _ -> "NULL::" + SystemTexts.typeName(type, path, catalog);
+      case Expression.IntegerLiteral(_, int value) when value < 0 -> "'" + value + "'::integer";
+      case Expression.StringLiteral(_, String text) -> literal(text, type, path, catalog);
+      case Expression.Cast(_, Expression.StringLiteral(_, String text), var name)
+          when isPlain(name) ->
+          literal(text, named(name, catalog), path, catalog);
+      case Expression.TypedLiteral(_, var name, _, String text) when isPlain(name) ->
+          literal(text, named(name, catalog), path, catalog);
+      case Expression.Call _,
+          Expression.SpecialCall _,
+          Expression.ContextValue _,
+          Expression.Cast _,
+          Expression.ArrayConstructor _,
+          Expression.Case _,
+          Expression.IntegerLiteral _,
+          Expression.NumericLiteral _,
+          Expression.BitLiteral _,
+          Expression.TypedLiteral _ ->
+          ExpressionTexts.shown(stored, over, path, catalog);
+      // Behind DEFAULT not every operator may stand bare, and dumps put it there.
+      default -> "(" + ExpressionTexts.shown(stored, over, path, catalog) + ")";
+    };
+  }
+
+  private static boolean isPlain(TypeName name) {
+    return name.modifiers().isEmpty() && name.intervalFields() == null;
+  }
+
+  /// The catalog keeps the types of `public` without their schema.
+  private static SqlType named(TypeName name, CatalogSnapshot catalog) {
+    return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of())).bind(name).type();
+  }
+
+  /// Returns a constant as `pg_get_expr` shows it.
+  private static String literal(
+      String written, SqlType type, List<String> path, CatalogSnapshot catalog) {
+    // Those of other types would need a session, or lose what only their column's modifier means.
+    SqlType single = type.isArray() ? Types.elementOf(type) : type;
+    boolean rewritten =
+        ("BNDSIR".indexOf(single.category()) >= 0 && !Types.namesObjects(single))
+            || List.of(Types.JSONB, Types.JSON, Types.UUID, Types.BYTEA).contains(single);
+    SessionContext session = SessionContext.FOR_TEXTS;
+    // Labels are respelled as texts, which needs no version of their type.
+    SqlType as =
+        type.isArray() && single.kind() == SqlType.Kind.ENUM
+            ? Objects.requireNonNull(Types.arrayOf(Types.TEXT))
+            : type;
+    String text =
+        rewritten || !as.equals(type)
+            ? TextFormats.write(as, TextFormats.read(as, -1, written, session), session)
+            : written;
+    if (type.equals(Types.BOOL)) {
+      return Boolean.toString(text.equals("t"));
+    }
+    boolean bare =
+        type.equals(Types.INT4)
+            ? !text.startsWith("-")
+            : type.equals(Types.NUMERIC) && text.matches("[0-9]+\\.[0-9]+");
+    return bare
+        ? text
+        : "'" + text.replace("'", "''") + "'::" + SystemTexts.typeName(type, path, catalog);
+  }
+}

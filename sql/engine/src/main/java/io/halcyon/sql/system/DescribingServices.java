@@ -1,0 +1,30 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.context.RoutineText;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.settings.SettingValues;
+import org.jspecify.annotations.Nullable;
+
+/// Services that spell objects from the catalog that they have {@linkplain #seen seen}, and the
+/// values of settings, for the functions that cannot depend on this package.
+public interface DescribingServices extends SessionServices {
+  @Override
+  default @Nullable RoutineText routineText(long oid) {
+    return FunctionText.of(oid, seen());
+  }
+
+  @Override
+  default @Nullable String extensionObjectName(Extension extension, String name) {
+    CatalogView seen = seen();
+    return seen == null
+        ? null
+        : InstalledExtensions.of(seen.snapshot()).name(extension, name, seen.searchPath());
+  }
+
+  @Override
+  default String shownSetting(String name, String value) {
+    return SettingValues.shown(name, value);
+  }
+}

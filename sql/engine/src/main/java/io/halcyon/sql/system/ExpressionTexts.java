@@ -1,0 +1,123 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Expressions of the catalog as they are shown: so that they mean the same to who reads them along
+/// his search path, also in another database. Stateless.
+final class ExpressionTexts {
+  /// A literal, in which nothing is meant, or a sequence as the catalog or the printer names it.
+  private static final Pattern SEQUENCE =
+      Pattern.compile(
+          "'[^']*'|\\b(\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+
+  private ExpressionTexts() {}
+
+  /// What the names of an expression mean.
+  interface Over {
+    Over NOTHING = names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null);
+
+    RowExpressions binder(CatalogView names);
+
+    /// The columns of a table, and whatever a policy's subqueries read.
+    static Over table(Relation table) {
+      return names ->
+          RowExpressions.ofPolicy(
+              names, SessionContext.FOR_TEXTS, names.snapshot().described(table));
+    }
+
+    static Over trigger(Relation table) {
+      return names -> NOTHING.binder(names).ofTriggers(names.snapshot().described(table));
+    }
+
+    static Over value(DomainDescriptor domain) {
+      return names ->
+          RowExpressions.ofValue(
+              names.snapshot().type(domain.type()),
+              domain.modifier(),
+              names,
+              SessionContext.FOR_TEXTS);
+    }
+  }
+
+  /// @param stored as the catalog keeps it: sequences by OID, types of `public` without schema
+  static String shown(String stored, Over over, List<String> path, CatalogSnapshot catalog) {
+    return SEQUENCE
+        .matcher(
+            ExtensionSpelling.ofExpression(withSchemas(stored, path, catalog), over, path, catalog))
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                catalog.find(id(found)) instanceof SequenceDescriptor sequence
+                    ? named(sequence, path, catalog)
+                    : found.group()));
+  }
+
+  /// Returns an expression over a table as `pg_get_expr` does: an operation is in parentheses.
+  static String enclosed(
+      String stored, Relation table, List<String> path, CatalogSnapshot catalog) {
+    String text = shown(stored, Over.table(table), path, catalog);
+    return new Parser(ParserConfig.DEFAULT).expression(stored) instanceof Expression.Operation
+        ? "(" + text + ")"
+        : text;
+  }
+
+  /// Returns the ids of the sequences that a stored text names.
+  static List<Integer> sequences(String stored) {
+    return SEQUENCE
+        .matcher(stored)
+        .results()
+        .map(ExpressionTexts::id)
+        .filter(id -> id != 0)
+        .distinct()
+        .toList();
+  }
+
+  private static int id(MatchResult found) {
+    String digits = found.group(1) == null ? found.group(2) : found.group(1);
+    return digits == null ? 0 : Integer.parseInt(digits);
+  }
+
+  private static String named(
+      SequenceDescriptor sequence, List<String> path, CatalogSnapshot catalog) {
+    String schema = catalog.schemaName(sequence.schema());
+    String name = QuotedName.along(path, schema, sequence.name());
+    return "'" + name.replace("'", "''") + "'::regclass";
+  }
+
+  private static String withSchemas(String stored, List<String> path, CatalogSnapshot catalog) {
+    if (path.contains("public")) {
+      return stored;
+    }
+    return Printer.print(
+        new Parser(ParserConfig.DEFAULT).expression(stored),
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            boolean own =
+                name.parts().size() == 1
+                    && Catalog.BUILT_IN.type(name.parts()) == null
+                    && new CatalogView(catalog, List.of("public"), Map.of()).ownType(name.parts())
+                        != null;
+            return own ? new QualifiedName(name.at(), List.of("public", name.last())) : name;
+          }
+        });
+  }
+}

@@ -1,0 +1,118 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What `ANALYZE` has found: `pg_stats`, and the number of rows in `pg_stat_user_tables`. Nobody
+/// counts scans and changes of a table over all routers, so these columns are NULL. Stateless.
+final class PgStatistics {
+  private PgStatistics() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.of("pg_catalog.pg_stats", PgStatistics::columns),
+        SystemTable.of("pg_catalog.pg_stat_all_indexes", PgStatistics::indexes),
+        SystemTable.of("pg_catalog.pg_stat_user_indexes", PgStatistics::indexes),
+        SystemTable.of("pg_catalog.pg_stat_all_tables", PgStatistics::counts),
+        SystemTable.of("pg_catalog.pg_stat_user_tables", PgStatistics::counts));
+  }
+
+  private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table && !table.partitioned()) {
+        for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
+          var _ =
+              rows.next()
+                  .set("relid", table.id())
+                  .set("indexrelid", index.id())
+                  .set("schemaname", catalog.schemaName(table.schema()))
+                  .set("relname", table.name())
+                  .set("indexrelname", index.name());
+        }
+      }
+    }
+  }
+
+  private static void counts(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table) {
+        TableStatistics known = session.services().statistics(table.id());
+        var _ =
+            rows.next()
+                .set("relid", table.id())
+                .set("schemaname", catalog.schemaName(table.schema()))
+                .set("relname", table.name())
+                .set("n_live_tup", known == null ? null : known.rows());
+      }
+    }
+  }
+
+  /// They have values of rows, so only of columns that the user may read.
+  private static void columns(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Authority user = Authority.of(catalog, session);
+    for (Descriptor descriptor : catalog.all()) {
+      TableStatistics known = session.services().statistics(descriptor.id());
+      if (known != null
+          && descriptor instanceof TableDescriptor table
+          && !user.isUnderPoliciesOf(table)
+          && user.may(Privilege.USAGE, table.schema())
+          && user.mayOnAnyColumn(Privilege.SELECT, table.id())) {
+        for (ColumnDescriptor column : SystemTexts.visible(table)) {
+          ColumnStatistics found = known.columns().get(column.id());
+          if (found != null
+              && found.type().equals(column.sqlType())
+              && user.mayOnColumn(Privilege.SELECT, table.id(), column.id())) {
+            var _ =
+                rows.next()
+                    .set("schemaname", catalog.schemaName(table.schema()))
+                    .set("tablename", table.name())
+                    .set("attname", column.name())
+                    .set("inherited", false);
+            spread(found, known.rows(), column.sqlType(), session, rows);
+          }
+        }
+      }
+    }
+  }
+
+  private static void spread(
+      ColumnStatistics found, long count, SqlType type, SessionContext session, SystemRows rows) {
+    // PostgreSQL's sign for a number that is expected to grow with the table.
+    double distinct =
+        found.distinct() > count / 10.0 ? -found.distinct() / count : found.distinct();
+    UnaryOperator<Object> text = value -> TextFormats.write(type, value, session);
+    var _ =
+        rows.set("null_frac", real(found.nullFraction()))
+            .set("n_distinct", real(distinct))
+            .set("most_common_vals", array(Types.TEXT, found.mostCommon().stream().map(text)))
+            .set(
+                "most_common_freqs",
+                array(Types.FLOAT4, found.frequencies().stream().map(PgStatistics::real)))
+            .set("histogram_bounds", array(Types.TEXT, found.histogram().stream().map(text)));
+  }
+
+  private static double real(double value) {
+    return (float) value;
+  }
+
+  private static @Nullable SqlArray array(SqlType type, Stream<?> values) {
+    Object[] elements = values.toArray();
+    return elements.length == 0 ? null : SqlArray.of(type, elements);
+  }
+}

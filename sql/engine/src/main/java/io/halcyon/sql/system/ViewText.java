@@ -1,0 +1,179 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bind.ColumnsRead;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The query of a view as it is shown: a text that makes the same view now, along the reader's
+/// search path. What is stored is as it was written; since then tables may have got other names and
+/// more columns. Serves one call.
+public final class ViewText implements Spelling {
+  private final Relation view;
+  private final Query query;
+  private final SessionContext session;
+  private final CatalogView reader;
+  private final CatalogView inside;
+  // What was put in here is printed by the same printer, and must not be replaced again.
+  private final Set<TableRef> settled = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private ViewText(Relation view, CatalogSnapshot catalog, SessionContext session) {
+    this.view = view;
+    this.query = parse(Objects.requireNonNull(view.query()));
+    this.session = session;
+    this.reader = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
+    this.inside = reader.inside(view);
+  }
+
+  /// Returns it as `pg_get_viewdef` does.
+  public static String of(Relation view, CatalogSnapshot catalog, SessionContext session) {
+    ViewText spelling = new ViewText(view, catalog, session).withoutStars();
+    String text = Printer.print(spelling.query, spelling);
+    List<String> names = shown(catalog.described(view).outputs());
+    if (!spelling.gives(names)) {
+      text =
+          "SELECT %1$s FROM (%2$s) AS %3$s (%1$s)"
+              .formatted(list(names), text, QuotedName.of(view.name()));
+    }
+    return " " + ExtensionSpelling.ofQuery(text, spelling.reader, session) + ";";
+  }
+
+  /// Returns an expression that is a part of a view's query, likewise.
+  static String ofPart(
+      String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
+    return Printer.print(
+        new Parser(ParserConfig.DEFAULT).expression(text), new ViewText(view, catalog, session));
+  }
+
+  /// Spells the stars out if they would show later columns. A subquery in the place of the table
+  /// hides these too, but rows cannot be changed through it, nor grouped by their primary key.
+  private ViewText withoutStars() {
+    if (!laterColumnsMatter()) {
+      return this;
+    }
+    String text = Printer.print(query, new SpelledStars(inside));
+    boolean same =
+        ColumnsRead.same(
+            () -> QueryBinder.bind(query, inside, session),
+            () -> QueryBinder.bind(parse(text), inside, session));
+    return same ? new ViewText(view.saying(text), reader.snapshot(), session) : this;
+  }
+
+  /// Returns whether the query by itself has the view's names for its columns.
+  private boolean gives(List<String> names) {
+    try {
+      return names.equals(shown(QueryBinder.bind(query, inside, session).columns()));
+    } catch (SqlError meansNothingToThisReader) {
+      // As when it names a sequence off his path. To give the names is never wrong.
+      return false;
+    }
+  }
+
+  @Override
+  public TableRef table(TableRef.Relation relation) {
+    RelationDescriptor meant = inside.relation(relation.name().parts());
+    if (settled.contains(relation)
+        || meant == null
+        || !(reader.snapshot().find((int) meant.id()) instanceof Relation stored)) {
+      return relation;
+    }
+    RelationDescriptor found = reader.relation(List.of(meant.name()));
+    List<String> name =
+        found != null
+                && found.id() == meant.id()
+                && relation.name().parts().equals(List.of(meant.name()))
+            ? List.of(meant.name())
+            : List.of(meant.schema(), meant.name());
+    TableRef.Alias known =
+        relation.alias() == null
+            ? new TableRef.Alias(relation.name().last(), List.of(), List.of())
+            : relation.alias();
+    List<String> seen = shown(meant.outputs());
+    List<String> all = shown(reader.snapshot().described(stored).outputs());
+    if (all.size() > seen.size() && laterColumnsMatter()) {
+      Query narrowed = parse("SELECT " + list(seen) + " FROM " + QuotedName.joined(name));
+      settled.addAll(((Query.Select) narrowed.body()).from());
+      return new TableRef.Subquery(relation.at(), false, narrowed, known);
+    }
+    return new TableRef.Relation(
+        relation.at(),
+        new QualifiedName(relation.at(), name),
+        relation.only(),
+        meant.name().equals(relation.name().last()) ? relation.alias() : known,
+        relation.sample());
+  }
+
+  /// Returns whether columns that have come since would make a difference to the query.
+  private boolean laterColumnsMatter() {
+    Relation seeingAll = view.finding(found -> new Relation.Found(found.id(), Integer.MAX_VALUE));
+    return !ColumnsRead.same(
+        () -> QueryBinder.bind(query, inside, session),
+        () -> QueryBinder.bind(query, reader.inside(seeingAll), session));
+  }
+
+  /// Names the relations that are kept by their OIDs, which another database would not have.
+  @Override
+  public @Nullable String insteadOf(Expression expression) {
+    if (!(expression instanceof Expression.Cast(_, Expression.IntegerLiteral oid, var type)
+        && type.name().parts().equals(List.of("pg_catalog", "regclass"))
+        && reader.snapshot().find(oid.value()) instanceof Relation meant)) {
+      return null;
+    }
+    String name =
+        QuotedName.joined(List.of(reader.snapshot().schemaName(meant.schema()), meant.name()));
+    return "CAST('%s' AS regclass)".formatted(name.replace("'", "''"));
+  }
+
+  @Override
+  public List<String> column(List<String> parts) {
+    if (parts.size() > 2 && namesSeveral(parts.get(parts.size() - 2))) {
+      return parts;
+    }
+    // The table may be in another schema by now.
+    return parts.subList(Math.max(0, parts.size() - 2), parts.size());
+  }
+
+  private static List<String> shown(List<OutputColumn> columns) {
+    return columns.stream().map(OutputColumn::name).filter(name -> !name.isEmpty()).toList();
+  }
+
+  private static String list(List<String> names) {
+    return names.stream().map(QuotedName::of).collect(Collectors.joining(", "));
+  }
+
+  private static Query parse(String text) {
+    return (Query) Parser.stored(text);
+  }
+
+  /// Returns whether the query has tables of one name, which only their schemas tell apart.
+  private boolean namesSeveral(String table) {
+    String last = Relation.written(List.of(table));
+    return view.names().entrySet().stream()
+            .filter(each -> each.getKey().endsWith(last))
+            .map(each -> each.getValue().id())
+            .distinct()
+            .count()
+        > 1;
+  }
+}

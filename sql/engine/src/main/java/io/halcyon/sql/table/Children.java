@@ -1,0 +1,139 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.table.ForeignKeys.Check;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Finds the rows that refer to parents. Owned by the session's thread.
+final class Children {
+  /// For so many parents those who refer to them are looked for at once.
+  private static final int TOGETHER_MAX = 1_000;
+
+  private final Changes changes;
+
+  Children(Changes changes) {
+    this.changes = changes;
+  }
+
+  /// Returns checks in groups of which one search finds the rows that refer to any of the parents:
+  /// those of one constraint, if their values differ in but one column.
+  static List<List<Check>> together(List<Check> checks) {
+    Map<Integer, List<Check>> byKey = new LinkedHashMap<>();
+    checks.forEach(
+        check -> byKey.computeIfAbsent(check.key().id(), _ -> new ArrayList<>()).add(check));
+    List<List<Check>> groups = new ArrayList<>();
+    for (List<Check> ofKey : byKey.values()) {
+      int size = areAlike(ofKey) ? TOGETHER_MAX : 1;
+      for (int from = 0; from < ofKey.size(); from += size) {
+        groups.add(ofKey.subList(from, Math.min(ofKey.size(), from + size)));
+      }
+    }
+    return groups;
+  }
+
+  /// Returns whether the values of some checks differ in at most one column.
+  private static boolean areAlike(List<Check> checks) {
+    Check first = checks.getFirst();
+    int differing = 0;
+    for (int i = 0; i < first.values().length; i++) {
+      int ordinal = first.child().ordinal(first.key().columns().get(i));
+      if (values(checks, i).size() > 1) {
+        boolean listed = Types.arrayOf(first.child().columns().get(ordinal).sqlType()) != null;
+        differing += listed ? 1 : 2;
+      }
+    }
+    return differing <= 1;
+  }
+
+  private static Set<Object> values(List<Check> checks, int column) {
+    Set<Object> values = new LinkedHashSet<>();
+    checks.forEach(check -> values.add(check.values()[column]));
+    return values;
+  }
+
+  /// Returns the rows that refer to parents, with their stored values.
+  ///
+  /// @param checks as of {@link #together}
+  List<Supplier<Batch>> of(List<Check> checks) {
+    RelationDescriptor relation = changes.stored(checks.getFirst().child());
+    TableAccess all = TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE);
+    // Else a later snapshot could show entries that others have made for a child which is gone.
+    TableAccess.RowLock lock = TableAccess.RowLock.CHANGE;
+    return read(
+        new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock),
+        rows -> retain(checks.getFirst().child(), rows));
+  }
+
+  private List<Supplier<Batch>> retain(TableDescriptor child, BatchSource source) {
+    List<Supplier<Batch>> all = new ArrayList<>();
+    long bytes = 0;
+    for (Batch rows = source.next(); rows != null; rows = source.next()) {
+      bytes += Footprint.of(rows);
+      if (bytes > changes.transaction().spillBytes()) {
+        all.add(changes.retain(child, rows));
+      } else {
+        changes.context().room().holding(bytes);
+        Batch kept = rows;
+        all.add(() -> kept);
+      }
+    }
+    return all;
+  }
+
+  /// Returns whether any rows refer to parents.
+  ///
+  /// @param checks as of {@link #together}
+  boolean any(List<Check> checks) {
+    RelationDescriptor relation = changes.stored(checks.getFirst().child());
+    List<BoundExpression> referring = referring(checks, relation);
+    return read(
+        new TableAccess(relation, List.of(), referring, 1, null), rows -> rows.next() != null);
+  }
+
+  /// Reads children. That no others come before the commit is validated whatever the isolation: one
+  /// may be younger than the snapshot, and who inserts one does not always lock its parent.
+  private <R> R read(TableAccess access, Function<BatchSource, R> reader) {
+    AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
+    boolean validated = changes.transaction().validateReads(true);
+    try (BatchSource rows = changes.tables().open(access, path, changes.context())) {
+      return reader.apply(rows);
+    } finally {
+      var _ = changes.transaction().validateReads(validated);
+    }
+  }
+
+  /// Returns the conditions that rows meet which refer to parents.
+  private static List<BoundExpression> referring(List<Check> checks, RelationDescriptor relation) {
+    TableDescriptor child = checks.getFirst().child();
+    List<BoundExpression> conditions = new ArrayList<>();
+    List<Integer> columns = checks.getFirst().key().columns();
+    for (int i = 0; i < columns.size(); i++) {
+      int ordinal = child.ordinal(columns.get(i));
+      SqlType type = child.columns().get(ordinal).sqlType();
+      Object[] values =
+          values(checks, i).stream()
+              .map(value -> ReferringTypes.of(type, value))
+              .filter(Objects::nonNull)
+              .toArray();
+      conditions.add(ColumnConditions.among(relation, ordinal, values));
+    }
+    return conditions;
+  }
+}

@@ -1,0 +1,163 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.PartitionKey;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Translates rows and expressions between a partitioned table and one of its descendants, whose
+/// columns may be in another order. Columns past a table's width, such as the stored value, stay
+/// behind the others. Immutable.
+public final class ColumnMapping {
+  private static final int ABSENT = -1;
+
+  private final TableDescriptor table;
+  private final TableDescriptor partition;
+  private final int[] down;
+  private final int[] up;
+
+  public ColumnMapping(TableDescriptor table, TableDescriptor partition) {
+    this.table = table;
+    this.partition = partition;
+    this.down = new int[table.columns().size()];
+    this.up = new int[partition.columns().size()];
+    Arrays.fill(up, ABSENT);
+    for (int i = 0; i < down.length; i++) {
+      down[i] = find(table.columns().get(i), i, partition);
+      if (down[i] != ABSENT) {
+        up[down[i]] = i;
+      }
+    }
+  }
+
+  private static int find(ColumnDescriptor column, int ordinal, TableDescriptor partition) {
+    if (!column.hidden()) {
+      boolean aligned =
+          ordinal < partition.columns().size()
+              && partition.columns().get(ordinal).name().equals(column.name());
+      return aligned
+          ? ordinal
+          : partition.ordinal(Objects.requireNonNull(partition.column(column.name())).id());
+    }
+    if (partition.partitioned()) {
+      return column.id() < 0 ? partition.ordinal(column.id()) : ABSENT;
+    }
+    return column.id() == PartitionKey.ROW_ID && !partition.hasPrimaryKey()
+        ? partition.ordinal(partition.primary().columns().getFirst())
+        : ABSENT;
+  }
+
+  public TableDescriptor partition() {
+    return partition;
+  }
+
+  /// Returns whether the partition has a counterpart of one of the table's columns.
+  boolean has(int ordinal) {
+    return ordinal(ordinal) != ABSENT;
+  }
+
+  /// Returns where one of the table's columns is in the partition.
+  public int ordinal(int ordinal) {
+    return ordinal < down.length ? down[ordinal] : ordinal - down.length + up.length;
+  }
+
+  /// Returns the value of a hidden column that the partition lacks.
+  private @Nullable Object constant(int ordinal) {
+    return table.columns().get(ordinal).id() == PartitionKey.TABLE_OID
+        ? Long.valueOf(partition.id())
+        : null;
+  }
+
+  Vector constants(int ordinal, int rows) {
+    return Vector.repeat(table.columns().get(ordinal).sqlType().carrier(), constant(ordinal), rows);
+  }
+
+  /// Returns rows of the partition as the table's.
+  public Batch toTable(Batch rows) {
+    return rearranged(rows, down, up.length, ordinal -> constants(ordinal, rows.size()));
+  }
+
+  /// Returns rows of the table as the partition's.
+  Batch toPartition(Batch rows) {
+    return rearranged(
+        rows,
+        up,
+        down.length,
+        ordinal ->
+            Vector.repeat(partition.columns().get(ordinal).sqlType().carrier(), null, rows.size()));
+  }
+
+  /// Returns an expression over the table's rows as one over the partition's.
+  public BoundExpression toPartition(BoundExpression expression) {
+    return mapped(expression, Integer.MAX_VALUE, 0);
+  }
+
+  /// Returns the same access to the partition, without the columns that it lacks.
+  TableAccess toPartition(TableAccess access, CatalogSnapshot catalog) {
+    RelationDescriptor relation = catalog.described(partition);
+    return new TableAccess(
+        access.relation().columns().size() > down.length ? relation.withStoredValues() : relation,
+        Lists.map(Lists.filter(access.columns(), this::has), this::ordinal),
+        Lists.map(access.conditions(), this::toPartition),
+        access.rowsMax(),
+        access.lock());
+  }
+
+  /// Translates an expression of `ON CONFLICT`, which is over a row, its stored value and
+  /// `excluded`.
+  public BoundExpression ofConflict(BoundExpression expression) {
+    return mapped(expression, down.length + 1, up.length + 1);
+  }
+
+  private static Batch rearranged(
+      Batch rows, int[] sources, int width, IntFunction<Vector> absent) {
+    List<Vector> columns = new ArrayList<>();
+    for (int i = 0; i < sources.length; i++) {
+      columns.add(sources[i] == ABSENT ? absent.apply(i) : rows.columns().get(sources[i]));
+    }
+    columns.addAll(rows.columns().subList(width, rows.columns().size()));
+    return new Batch(rows.size(), columns);
+  }
+
+  /// @param second where a second row begins among the input's columns
+  /// @param mappedSecond where it begins afterwards
+  private BoundExpression mapped(BoundExpression expression, int second, int mappedSecond) {
+    Set<Integer> read = new HashSet<>();
+    BoundTrees.addColumns(expression, read);
+    // Plans of subqueries are cached by identity.
+    if (!Lists.any(read, at -> at >= second || ordinal(at) != at)) {
+      return expression;
+    }
+    return BoundTrees.replaceColumns(
+        expression,
+        each -> {
+          BoundExpression.Column column = (BoundExpression.Column) each;
+          int at = column.index() % second;
+          return has(at)
+              ? new BoundExpression.Column(
+                  column.at(),
+                  column.type(),
+                  column.modifier(),
+                  column.levelsUp(),
+                  ordinal(at) + (column.index() < second ? 0 : mappedSecond),
+                  column.table(),
+                  column.name())
+              : new BoundExpression.Constant(column.at(), column.type(), -1, constant(at));
+        });
+  }
+}

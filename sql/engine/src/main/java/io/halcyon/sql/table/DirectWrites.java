@@ -1,0 +1,39 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes to a transaction as it is.
+///
+/// @param taken is told the keys of unique indexes that are about to be written
+record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken)
+    implements EntryWrites {
+  @Override
+  public void put(byte[] key, byte[] value) {
+    transaction.put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    transaction.delete(key);
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    taken.accept(keys);
+    return transaction.get(keys);
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return transaction.peek(keys);
+  }
+
+  @Override
+  public boolean mayHaveValuesApart() {
+    return transaction.hasValuesApart();
+  }
+}

@@ -1,0 +1,199 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.ExclusionIndex.Rivals;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The exclusion constraints in one transaction. New entries are checked when their statement has
+/// ended, or with a deferred constraint when the transaction does. Owned by the session's thread.
+public final class Exclusions {
+
+  /// What it takes to remember a key, besides its bytes.
+  private static final int KEY_BYTES = 24;
+
+  private final Changes changes;
+  private final HeldWrites writes;
+
+  /// The keys of the entries that a statement has made, in the order of their rows.
+  record Unchecked(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
+
+  Exclusions(Changes changes, HeldWrites writes) {
+    this.writes = writes;
+    this.changes = changes;
+  }
+
+  /// Rows of a table were inserted, or are now these.
+  ///
+  /// @param before what they were; null if they are new
+  void rowsCame(TableDescriptor table, @Nullable Batch before, Batch rows) {
+    for (IndexDescriptor index : table.indexes()) {
+      if (index.excludes()) {
+        List<byte[]> keys = moved(table, index, before, rows);
+        changes.retained().inMemory(keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
+        changes
+            .now()
+            .unchecked
+            .computeIfAbsent(index.id(), _ -> new Unchecked(table, index, new ArrayList<>()))
+            .keys()
+            .addAll(keys);
+      }
+    }
+  }
+
+  /// Makes the checks of the statement that has ended, or has them wait.
+  void statementEnded() {
+    for (Unchecked each : changes.now().unchecked.values()) {
+      long bytes = each.keys().stream().mapToLong(key -> KEY_BYTES + key.length).sum();
+      if (bytes > 0) {
+        changes
+            .deferrals()
+            .runOrKeep(
+                new Deferrals.Due(
+                    each.index(),
+                    each.table().id(),
+                    bytes,
+                    () -> check(each.table(), each.index(), each.keys())));
+      }
+    }
+    changes.now().unchecked.clear();
+  }
+
+  private List<byte[]> moved(
+      TableDescriptor table, IndexDescriptor index, @Nullable Batch before, Batch rows) {
+    List<byte @Nullable []> old =
+        before == null ? null : changes.keys(table, index.number(), before);
+    List<byte @Nullable []> now = changes.keys(table, index.number(), rows);
+    List<byte[]> moved = new ArrayList<>();
+    for (int row = 0; row < now.size(); row++) {
+      byte[] key = now.get(row);
+      if (key != null && (old == null || !Arrays.equals(key, old.get(row)))) {
+        moved.add(key);
+      }
+    }
+    return moved;
+  }
+
+  /// Returns whether a row, which is not written, may not be there beside those that are.
+  public boolean exclude(TableDescriptor table, IndexDescriptor index, Batch row) {
+    byte[] key = changes.keys(table, index.number(), row).getFirst();
+    return key != null && entries(table, index).wouldExclude(key, writes);
+  }
+
+  private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index) {
+    EntryLayout layout = changes.layout(table.id()).indexNumbered(index.number()).entries();
+    return new ExclusionIndex(changes.transaction(), layout, changes.context().room());
+  }
+
+  private void check(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {
+    ExclusionIndex entries = entries(table, index);
+    // Who would wait for a unique key waits for the others that write to a group, and does not
+    // lose.
+    if (changes.tables().locks().locksKeys()) {
+      List<byte[]> tokens = entries.tokens(keys);
+      var _ =
+          EntrySource.read(
+              changes.transaction(), tokens, changes.tables().locks().ofKeys(tokens.size()));
+    }
+    changes.seeLatest();
+    Rivals rivals = entries.at(keys);
+    if (rivals == null) {
+      return;
+    }
+    List<Bytes> own = Lists.map(keys, Bytes::new);
+    boolean firstIsLater =
+        own.indexOf(new Bytes(rivals.first())) > own.indexOf(new Bytes(rivals.second()));
+    Shown shown =
+        new Shown(changes.transaction(), changes.layout(table.id()), index, changes.context());
+    throw shown.error(
+        changes.schemaOf(table),
+        "conflicting key value violates exclusion constraint \"%s\"".formatted(index.name()),
+        "Key %s conflicts with existing key %s."
+            .formatted(
+                shown.key(firstIsLater ? rivals.first() : rivals.second()),
+                shown.key(firstIsLater ? rivals.second() : rivals.first())));
+  }
+
+  /// Requires that no two of all rows are rivals.
+  ///
+  /// @throws SqlError 23P01
+  static void requireOfAll(
+      StorageTransaction transaction,
+      TableLayout table,
+      IndexDescriptor index,
+      String schema,
+      EvaluationContext context) {
+    Rivals rivals =
+        new ExclusionIndex(
+                transaction, table.indexNumbered(index.number()).entries(), context.room())
+            .amongAll();
+    if (rivals != null) {
+      Shown shown = new Shown(transaction, table, index, context);
+      throw shown.error(
+          schema,
+          "could not create exclusion constraint \"%s\"".formatted(index.name()),
+          "Key %s conflicts with key %s."
+              .formatted(shown.key(rivals.first()), shown.key(rivals.second())));
+    }
+  }
+
+  /// Entries in PostgreSQL's words.
+  private record Shown(
+      StorageTransaction transaction,
+      TableLayout table,
+      IndexDescriptor index,
+      EvaluationContext context) {
+
+    SqlError error(String schema, String message, String detail) {
+      return new SqlError(SqlState.EXCLUSION_VIOLATION, message)
+          .about(new SqlError.Subject(schema, table.table().name(), null, null, index.name()))
+          .withDetail(detail);
+    }
+
+    /// Keys do not give all values back as they were written; the row does.
+    String key(byte[] key) {
+      IndexLayout layout = table.indexNumbered(index.number());
+      Batch row = row(layout.entries(), key);
+      List<BoundExpression> parts =
+          Lists.map(index.written(), part -> layout.subjects().get(index.parts().indexOf(part)));
+      @Nullable Object[] values = new @Nullable Object[parts.size()];
+      for (int i = 0; i < values.length; i++) {
+        values[i] =
+            CompiledExpression.of(parts.get(i), row.columns().size())
+                .evaluate(row, table.ofInvariants(context))
+                .get(0);
+      }
+      return KeyText.of(
+          KeyText.names(table.table(), index),
+          Lists.map(parts, BoundExpression::type),
+          values,
+          context);
+    }
+
+    private Batch row(EntryLayout entries, byte[] key) {
+      TableAccess all = TableAccess.whole(table.table().relation(""), List.of(), 1);
+      EntrySource one =
+          new EntrySource(transaction, KeyRange.points(List.of(key)), EntrySource.Manner.ALL, null);
+      try (RowSource rows = new RowSource(transaction, table, entries, one, all, context)) {
+        return Objects.requireNonNull(rows.next());
+      }
+    }
+  }
+}

@@ -1,0 +1,558 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint.ActionKind;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode.Isolation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Foreign keys in one transaction: what has to be there, what must not be referred to any more,
+/// and what is done to rows whose parent changes.
+///
+/// Checks are collected while a statement runs and made when it has ended, those of constraints
+/// that are deferred when the transaction commits; `RESTRICT` and the actions come before them,
+/// when the statement has made its own changes.
+///
+/// A check locks its parent `FOR KEY SHARE`. While the cluster works at a level without that mode,
+/// an explicit transaction only looks at a parent that is there, and *holds* it from the commit on:
+/// by a shared lock from the statement on, two that each add a child and then update its parent
+/// would deadlock. Owned by the session's thread.
+final class ForeignKeys {
+  /// A serializable statement reads more parents than this without locks, and its commit validates
+  /// them: locks are in a leader's memory.
+  private static final int LOCKED_MAX = 10_000;
+
+  /// The same at other isolation levels, where a failed validation is less expected.
+  private static final int LOCKED_MAX_OF_OTHERS = 250_000;
+
+  private final Changes changes;
+  private final Children children;
+  private final Violations violations;
+  private PendingChecks ofStatement;
+  private final PendingChecks ofTransaction;
+  // The parents that the statement under way has locked.
+  private final Set<Bytes> locked = new HashSet<>();
+  // The parents that were only looked at so far, with the constraints.
+  private final Set<List<Object>> unheld = new HashSet<>();
+  // Whether the statement under way checks rows that were there before.
+  private boolean validating;
+
+  /// Something to be looked at later.
+  ///
+  /// @param child the table that refers
+  /// @param values of the key's columns, in its order
+  /// @param types of the values
+  /// @param parentSide whether the parent went, rather than that a child came
+  record Check(
+      TableDescriptor child,
+      ForeignKeyDescriptor key,
+      Object[] values,
+      List<SqlType> types,
+      boolean parentSide) {}
+
+  ForeignKeys(Changes changes) {
+    this.changes = changes;
+    this.ofStatement = new PendingChecks(changes);
+    this.ofTransaction = new PendingChecks(changes);
+    this.children = new Children(changes);
+    this.violations = new Violations(changes);
+  }
+
+  /// Rows of a table were inserted, or are now these.
+  ///
+  /// @param before what they were; null if they are new
+  void childrenCame(TableDescriptor child, @Nullable Batch before, Batch rows) {
+    childrenCame(child, enforced(child), before, rows);
+  }
+
+  /// Returns the primary keys of the parents that a few new rows will lock when the statement ends.
+  List<byte[]> parentRows(TableDescriptor child, Batch rows) {
+    List<byte[]> keys = new ArrayList<>();
+    if (changes.now().rows + rows.size() > Prefetches.ROWS_MAX) {
+      return keys;
+    }
+    try {
+      for (ForeignKeyDescriptor key : enforced(child)) {
+        if (key.index() == IndexDescriptor.PRIMARY && !changes.deferrals().deferred(key)) {
+          checks(child, key, null, rows).stream()
+              .map(this::parentKey)
+              .filter(Objects::nonNull)
+              .forEach(keys::add);
+        }
+      }
+    } catch (SqlError _) {
+      // The check raises it again, after a duplicate key has had its turn.
+    }
+    return keys;
+  }
+
+  /// Rows that are there must meet a new constraint.
+  void validate(TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+    validating = true;
+    childrenCame(child, List.of(key), null, rows);
+  }
+
+  private void childrenCame(
+      TableDescriptor child, List<ForeignKeyDescriptor> keys, @Nullable Batch before, Batch rows) {
+    keys.forEach(key -> checks(child, key, before, rows).forEach(this::note));
+  }
+
+  /// Rows are loaded by a statement that changes nothing else. They may be more than can be
+  /// remembered, so their parents are looked for at once, unless these are being loaded too.
+  ///
+  /// @return how many checks are left for later
+  int childrenLoaded(TableDescriptor child, Batch rows) {
+    int left = 0;
+    for (ForeignKeyDescriptor key : enforced(child)) {
+      List<Check> open = checks(child, key, null, rows);
+      if (!changes.catalog().partitions().isWithin(child, key.table())) {
+        open = withoutParent(open, true);
+        if (!open.isEmpty() && !changes.deferrals().deferred(key)) {
+          throw violations.missing(open.getFirst());
+        }
+      }
+      open.forEach(this::note);
+      left += open.size();
+    }
+    return left;
+  }
+
+  private List<ForeignKeyDescriptor> enforced(TableDescriptor child) {
+    return child.foreignKeys().isEmpty() || changes.asReplica()
+        ? List.of()
+        : child.foreignKeys().stream().filter(key -> !key.childDisabled()).toList();
+  }
+
+  private List<Check> checks(
+      TableDescriptor child, ForeignKeyDescriptor key, @Nullable Batch before, Batch rows) {
+    List<Integer> ordinals = ordinals(child, key.columns());
+    List<SqlType> types = types(child, ordinals);
+    List<Check> checks = new ArrayList<>();
+    for (int row = 0; row < rows.size(); row++) {
+      Object[] values = values(rows, row, ordinals, child, key);
+      if (values != null && (before == null || changed(child, before, rows, row, ordinals))) {
+        checks.add(new Check(child, key, values, types, false));
+      }
+    }
+    return checks;
+  }
+
+  static List<Integer> ordinals(TableDescriptor table, List<Integer> columns) {
+    return columns.stream().map(table::ordinal).toList();
+  }
+
+  private static List<SqlType> types(TableDescriptor table, List<Integer> ordinals) {
+    return Lists.map(ordinals, ordinal -> table.columns().get(ordinal).sqlType());
+  }
+
+  /// As in PostgreSQL, 1.5 changes if it becomes 1.50.
+  static boolean changed(
+      TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
+    return Lists.any(
+        ordinals,
+        at ->
+            !ValueCodec.identical(
+                table.columns().get(at).sqlType(),
+                before.columns().get(at).get(row),
+                after.columns().get(at).get(row)));
+  }
+
+  /// Returns a row's values; null if it refers to nothing.
+  private static Object @Nullable [] values(
+      Batch rows,
+      int row,
+      List<Integer> ordinals,
+      TableDescriptor child,
+      ForeignKeyDescriptor key) {
+    Object[] values = new Object[ordinals.size()];
+    int nulls = 0;
+    for (int i = 0; i < values.length; i++) {
+      Object value = rows.columns().get(ordinals.get(i)).get(row);
+      if (value == null) {
+        nulls++;
+      } else {
+        values[i] = value;
+      }
+    }
+    if (nulls > 0 && nulls < values.length && key.matchFull()) {
+      throw new SqlError(
+              SqlState.FOREIGN_KEY_VIOLATION,
+              "insert or update on table \"%s\" violates foreign key constraint \"%s\""
+                  .formatted(child.name(), key.name()))
+          .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
+    }
+    return nulls > 0 ? null : values;
+  }
+
+  private void note(Check check) {
+    (changes.deferrals().deferred(check.key()) ? ofTransaction : ofStatement).add(check);
+  }
+
+  /// Rows of a table are gone, or are now others.
+  ///
+  /// @param after what they are now; null if they are gone
+  void parentsWent(TableDescriptor parent, Batch before, @Nullable Batch after) {
+    for (TableDescriptor child : changes.catalog().referring(parent.id())) {
+      for (ForeignKeyDescriptor key : child.foreignKeys()) {
+        // The key of a partitioned table covers the rows of its partitions.
+        if (key.table() == parent.id()
+            && !key.parentDisabled()
+            && child.inheritedFrom(key.id()) == 0) {
+          parentsWent(parent, child, key, before, after);
+        }
+      }
+    }
+  }
+
+  private void parentsWent(
+      TableDescriptor parent,
+      TableDescriptor child,
+      ForeignKeyDescriptor key,
+      Batch before,
+      @Nullable Batch after) {
+    List<Integer> ordinals = ordinals(parent, key.referenced());
+    ActionKind action = after == null ? key.onDelete() : key.onUpdate();
+    List<SqlType> types = types(parent, ordinals);
+    Map<Integer, Check> byRow = new LinkedHashMap<>();
+    for (int row = 0; row < before.size(); row++) {
+      if (after != null && !changed(parent, before, after, row, ordinals)) {
+        continue;
+      }
+      Object[] values = new Object[ordinals.size()];
+      boolean complete = true;
+      for (int i = 0; i < values.length; i++) {
+        Object value = before.columns().get(ordinals.get(i)).get(row);
+        complete &= value != null;
+        values[i] = value == null ? "" : value;
+      }
+      if (!complete) {
+        continue;
+      }
+      byRow.put(row, new Check(child, key, values, types, true));
+    }
+    if (after != null && action == ActionKind.CASCADE) {
+      carryAlong(parent, key, before, after, byRow);
+      return;
+    }
+    List<Check> went = List.copyOf(byRow.values());
+    // Only ON DELETE names columns.
+    List<Integer> set =
+        after == null && !key.setColumns().isEmpty() ? key.setColumns() : key.columns();
+    switch (action) {
+      case NO_ACTION -> went.forEach(this::note);
+      case RESTRICT -> requireNoChildren(went);
+      case CASCADE, SET_NULL, SET_DEFAULT ->
+          Children.together(went)
+              .forEach(checks -> act(checks, children.of(checks), action, set, null));
+    }
+    if (action == ActionKind.SET_DEFAULT) {
+      // The default may be the very parent that went.
+      went.forEach(ofStatement::add);
+    }
+  }
+
+  /// `ON UPDATE CASCADE`. Keys may shift or swap in one batch, so the children of a key that
+  /// another parent has taken are looked for before any of that one's join them.
+  ///
+  /// @param byRow the old keys that have changed
+  private void carryAlong(
+      TableDescriptor parent,
+      ForeignKeyDescriptor key,
+      Batch before,
+      Batch after,
+      Map<Integer, Check> byRow) {
+    Map<Integer, List<Supplier<Batch>>> early = new HashMap<>();
+    if (byRow.size() > 1) {
+      Set<Bytes> taken = new HashSet<>();
+      changes
+          .keys(parent, key.index(), after)
+          .forEach(now -> taken.add(new Bytes(Objects.requireNonNull(now))));
+      List<byte @Nullable []> old = changes.keys(parent, key.index(), before);
+
+      long bytes = 0;
+      for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
+        if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
+          List<Supplier<Batch>> found = children.of(List.of(each.getValue()));
+          long size = found.stream().mapToLong(rows -> Footprint.of(rows.get())).sum();
+          bytes += Math.min(size, changes.transaction().spillBytes());
+          changes.context().room().holding(bytes);
+          early.put(each.getKey(), found);
+        }
+      }
+    }
+    List<Integer> ordinals = ordinals(parent, key.referenced());
+    byRow.forEach((row, check) ->
+        act(
+            List.of(check),
+            Objects.requireNonNullElseGet(early.remove(row), () -> children.of(List.of(check))),
+            ActionKind.CASCADE,
+            key.columns(),
+            ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
+  }
+
+  /// Does what the constraint says to the rows that refer to parents that went.
+  ///
+  /// @param checks as of {@link Children#together}
+  /// @param chosen ids of the columns that are set
+  /// @param replacement the parent's new values, if it has any and they are to be taken over
+  private void act(
+      List<Check> checks,
+      List<Supplier<Batch>> found,
+      ActionKind action,
+      List<Integer> chosen,
+      @Nullable Object @Nullable [] replacement) {
+    Check check = checks.getFirst();
+    TableDescriptor child = check.child();
+    boolean deletes = action == ActionKind.CASCADE && replacement == null;
+    // It is done in the name of the child's owner, who may have made it append-only.
+    Authority.ofOwner(changes.catalog(), child.id())
+        .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
+    if (!changes.catalog().partitions().withTriggers(child).isEmpty()) {
+      // One of them may keep a row as it is.
+      checks.forEach(ofStatement::add);
+    }
+    for (Supplier<Batch> retained : found) {
+      Batch rows = retained.get();
+      if (deletes) {
+        changes.triggered().statement(child, Event.DELETE, Set.of());
+        var _ = changes.triggered().delete(child, rows);
+        continue;
+      }
+      Map<Integer, @Nullable Object> set = new LinkedHashMap<>();
+      List<Integer> columns = check.key().columns();
+      for (int i = 0; i < columns.size(); i++) {
+        int ordinal = child.ordinal(columns.get(i));
+        if (action == ActionKind.CASCADE && replacement != null) {
+          set.put(
+              ordinal,
+              ReferringTypes.stored(
+                  child.columns().get(ordinal), replacement[i], changes.context()));
+        } else if (chosen.contains(columns.get(i))) {
+          set.put(
+              ordinal, action == ActionKind.SET_NULL ? null : changes.defaultOf(child, ordinal));
+        }
+      }
+      changes.update(child, rows, set);
+    }
+  }
+
+  /// Makes the checks of the statement that has ended.
+  void statementEnded() {
+    ofStatement.drain(due -> make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due));
+    validating = false;
+  }
+
+  /// Leaves those checks to the commit whose parents are there for now; returns the others.
+  private List<Check> withoutThoseSeen(List<Check> checks) {
+    List<Check> others = new ArrayList<>();
+    List<Check> asked = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    for (Check check : checks) {
+      byte[] key = check.parentSide() || current(check) == null ? null : parentKey(check);
+      (key == null ? others : asked).add(check);
+      if (key != null) {
+        keys.add(key);
+      }
+    }
+    List<byte @Nullable []> found = keys.isEmpty() ? List.of() : changes.transaction().peek(keys);
+    for (int i = 0; i < asked.size(); i++) {
+      if (found.get(i) == null) {
+        others.add(asked.get(i));
+      } else if (unheld.add(List.of(asked.get(i).key().id(), new Bytes(keys.get(i))))) {
+        ofTransaction.add(asked.get(i));
+      }
+    }
+    return others;
+  }
+
+  /// Makes those checks that were deferred and do not wait any more. They are made once more at the
+  /// commit, for a rollback to a savepoint may undo what has satisfied them.
+  void modesChanged() {
+    ofTransaction.forEachChunk(
+        checks -> make(Lists.filter(checks, check -> !changes.deferrals().deferred(check.key()))));
+  }
+
+  boolean anyDeferred() {
+    return !ofTransaction.isEmpty();
+  }
+
+  /// Makes all checks that were deferred.
+  void committing() {
+    ofTransaction.drain(this::make);
+  }
+
+  /// Leaves the checks of the statement under way alone until the result is run.
+  Runnable setAside() {
+    PendingChecks outer = ofStatement;
+    ofStatement = new PendingChecks(changes);
+    return () -> {
+      ofStatement.clear();
+      ofStatement = outer;
+    };
+  }
+
+  /// Forgets what a statement that has failed would have had checked.
+  void forgetStatement() {
+    locked.clear();
+    validating = false;
+    ofStatement.clear();
+  }
+
+  /// Makes checks on the rows that are there by now: those that were noted may be gone, and so may
+  /// the constraint.
+  private void make(List<Check> noted) {
+    if (noted.isEmpty()) {
+      return;
+    }
+    if (noted.stream().anyMatch(Check::parentSide)) {
+      changes.seeLatest();
+    }
+    List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
+    requireNoChildren(
+        withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
+    requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
+  }
+
+  /// Returns those of some checks whose parent is not there.
+  ///
+  /// @param bulk whether they are of a load, or of all rows of a table
+  private List<Check> withoutParent(List<Check> checks, boolean bulk) {
+    List<Check> without = new ArrayList<>();
+    List<Check> asked = new ArrayList<>();
+    List<ReferencedEntry> entries = new ArrayList<>();
+    for (Check check : checks) {
+      ReferencedEntry entry = parentEntry(check);
+      if (entry == null) {
+        without.add(check);
+      } else {
+        asked.add(check);
+        entries.add(entry);
+      }
+    }
+    Set<Bytes> found = present(asked, entries, bulk);
+    for (int i = 0; i < asked.size(); i++) {
+      if (!found.contains(new Bytes(entries.get(i).key()))) {
+        without.add(asked.get(i));
+      }
+    }
+    return without;
+  }
+
+  /// Returns a check of the table and the constraint as they are by now; null if one is no more.
+  private @Nullable Check current(Check check) {
+    if (!(changes.catalog().find(check.child().id()) instanceof TableDescriptor child)) {
+      return null;
+    }
+    for (ForeignKeyDescriptor key : child.foreignKeys()) {
+      if (key.id() == check.key().id()) {
+        return new Check(child, key, check.values(), check.types(), check.parentSide());
+      }
+    }
+    return null;
+  }
+
+  /// Returns the keys of the parents that are there, and keeps them from going.
+  ///
+  /// @param checks all of the parents' side, or none
+  /// @param entries of their parents
+  private Set<Bytes> present(List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
+    List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
+    Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
+    for (int i = 0; i < checks.size(); i++) {
+      ReferencedEntry entry = entries.get(i);
+      byIndex
+          .computeIfAbsent(List.of(entry.table(), entry.index()), _ -> new LinkedHashSet<>())
+          .add(new Bytes(keys.get(i)));
+    }
+    StorageTransaction transaction = changes.transaction();
+    boolean serializable = changes.isolation() == Isolation.SERIALIZABLE;
+    if (byIndex.size() > 1
+        && !bulk
+        && keys.size() <= Prefetches.ROWS_MAX
+        && !checks.getFirst().parentSide()) {
+      changes
+          .prefetches()
+          .ofParents(
+              IntStream.range(0, keys.size())
+                  .filter(i -> checks.get(i).key().index() == IndexDescriptor.PRIMARY)
+                  .mapToObj(keys::get)
+                  .toList());
+    }
+    Set<Bytes> present = new HashSet<>();
+    byIndex.forEach((index, distinct) -> {
+      List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
+      long lockedThen =
+          locked.size() + distinct.stream().filter(key -> !locked.contains(key)).count();
+      // The key of a parent that went is among the transaction's own writes.
+      boolean reads =
+          checks.getFirst().parentSide()
+              || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
+      if (!reads && transaction.hasLockModes()) {
+        ParentLocks parents = new ParentLocks(changes, index.getFirst(), index.getLast());
+        if (lockedThen > LOCKED_MAX_OF_OTHERS) {
+          present.addAll(parents.validate(wanted));
+        } else {
+          locked.addAll(distinct);
+          present.addAll(parents.lock(wanted));
+        }
+        return;
+      }
+      List<byte @Nullable []> values =
+          reads
+              ? transaction.get(wanted)
+              : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+      for (int i = 0; i < wanted.size(); i++) {
+        if (values.get(i) != null) {
+          present.add(new Bytes(wanted.get(i)));
+        }
+      }
+    });
+    return present;
+  }
+
+  /// Returns where the parent must be; null if it can be nowhere.
+  private byte @Nullable [] parentKey(Check check) {
+    ReferencedEntry entry = parentEntry(check);
+    return entry == null ? null : entry.key();
+  }
+
+  private @Nullable ReferencedEntry parentEntry(Check check) {
+    return ReferencedEntry.of(changes, check.key(), check.values(), changes.context());
+  }
+
+  private void requireNoChildren(List<Check> absent) {
+    for (List<Check> checks : Children.together(absent)) {
+      if (children.any(checks)) {
+        Check first =
+            checks.stream().filter(each -> children.any(List.of(each))).findFirst().orElseThrow();
+        throw first.parentSide() ? violations.referenced(first) : violations.missing(first);
+      }
+    }
+  }
+}

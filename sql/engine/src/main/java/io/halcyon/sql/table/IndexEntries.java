@@ -1,0 +1,114 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.encoding.EntryDigest;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The entries that one index should have for the rows of its table. Owned by one thread.
+public record IndexEntries(
+    TableLayout layout, int index, String schema, EvaluationContext context) {
+  /// The entry of a row.
+  private record Entry(Bytes key, Bytes value) {}
+
+  /// Requires that the index has these entries and no others. Costs a scan of both, and only if
+  /// they differ a lookup for each row, to say where.
+  ///
+  /// @param working called now and then; may throw
+  /// @throws SqlError XX002
+  public void check(StorageTransaction snapshot, Runnable working) {
+    EntryDigest due = new EntryDigest();
+    forEachDue(
+        snapshot,
+        working,
+        entries -> entries.forEach(e -> due.add(e.key().array(), compared(e.value().array()))));
+    EntryDigest stored = new EntryDigest();
+    EntrySource source = new EntrySource(snapshot, List.of(range()), EntrySource.Manner.ALL, null);
+    for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
+      working.run();
+      for (int i = 0; i < page.keys().size(); i++) {
+        stored.add(page.keys().get(i), compared(page.values().get(i)));
+      }
+    }
+    if (!stored.isOfSameEntriesAs(due)) {
+      forEachDue(snapshot, working, entries -> requireStored(entries, snapshot));
+      throw differs("It has %d entries for %d rows.".formatted(stored.count(), due.count()));
+    }
+  }
+
+  private KeyRange range() {
+    EntryLayout entries = layout.indexNumbered(index).entries();
+    return entries.index().vector() == null ? entries.all() : layout.vectorIndex(index).allLists();
+  }
+
+  private void forEachDue(
+      StorageTransaction snapshot, Runnable working, Consumer<List<Entry>> taker) {
+    TableWriter writer =
+        new TableWriter(new DirectWrites(snapshot, _ -> {}), layout, schema, context);
+    EntryLayout of = layout.indexNumbered(index).entries();
+    RowSource.forEach(
+        snapshot,
+        layout,
+        List.of(layout.rows().all()),
+        context,
+        batch -> {
+          working.run();
+          List<Entry> entries = new ArrayList<>();
+          writer.forEachKey(
+              index,
+              batch,
+              (key, row) -> {
+                entries.add(new Entry(new Bytes(key), new Bytes(of.value(batch.row(row), null))));
+                if (entries.size() == Batch.ROWS) {
+                  taker.accept(entries);
+                  entries.clear();
+                }
+              });
+          if (!entries.isEmpty()) {
+            taker.accept(entries);
+          }
+        });
+  }
+
+  private void requireStored(List<Entry> entries, StorageTransaction snapshot) {
+    List<byte @Nullable []> found =
+        snapshot.get(entries.stream().map(entry -> entry.key().array()).toList());
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      byte[] value = found.get(i);
+      if (value == null || !Arrays.equals(compared(value), compared(entry.value().array()))) {
+        throw differs(
+            "The entry %s is %s."
+                .formatted(
+                    HexFormat.of().formatHex(entry.key().array()),
+                    value == null ? "missing" : "not its row's"));
+      }
+    }
+  }
+
+  /// The rows are the primary index's entries, and keep the values of dropped columns.
+  private byte[] compared(byte[] value) {
+    return index == IndexDescriptor.PRIMARY ? new byte[0] : value;
+  }
+
+  private SqlError differs(String how) {
+    return new SqlError(
+            SqlState.INDEX_CORRUPTED,
+            "index \"%s\" differs from table \"%s\""
+                .formatted(layout.indexNumbered(index).index().name(), layout.table().name()))
+        .withDetail(how)
+        .withHint("Drop the index and create it again, and report this as a bug.");
+  }
+}

@@ -1,0 +1,150 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.EntryLayout.KeyPart;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which comparisons bound which parts of an index's keys: equalities for the first parts, then at
+/// most one part with bounds.
+///
+/// @param equal for each of the first parts, what it must be equal to (or in, or null)
+/// @param lower bound of the next part, or that it is not NULL; null for none
+/// @param upper bound of the next part; null for none
+record IndexMatch(
+    EntryLayout layout,
+    List<Comparison> equal,
+    @Nullable Comparison lower,
+    @Nullable Comparison upper) {
+
+  /// @param expressions of the index, as {@link Comparison#subject} has them
+  static IndexMatch of(
+      EntryLayout layout, List<BoundExpression> expressions, List<Comparison> comparisons) {
+    List<Comparison> equal = new ArrayList<>();
+    for (KeyPart part : layout.parts()) {
+      List<Comparison> ofPart = ofPart(part, expressions, comparisons);
+      Comparison point = best(ofPart);
+      if (point != null) {
+        equal.add(point);
+        continue;
+      }
+      Comparison lower = first(ofPart, Comparison.Kind.GREATER, Comparison.Kind.GREATER_OR_EQUAL);
+      Comparison upper = first(ofPart, Comparison.Kind.LESS, Comparison.Kind.LESS_OR_EQUAL);
+      boolean nullable =
+          part.ordinal() < 0 || !layout.table().columns().get(part.ordinal()).notNull();
+      if (lower == null && upper == null && nullable) {
+        lower = first(ofPart, Comparison.Kind.NOT_NULL, Comparison.Kind.NOT_NULL);
+      }
+      return new IndexMatch(layout, List.copyOf(equal), lower, upper);
+    }
+    return new IndexMatch(layout, List.copyOf(equal), null, null);
+  }
+
+  private static List<Comparison> ofPart(
+      KeyPart part, List<BoundExpression> expressions, List<Comparison> comparisons) {
+    List<Comparison> found = new ArrayList<>();
+    for (Comparison comparison : comparisons) {
+      boolean same =
+          part.ordinal() >= 0
+              ? comparison.subject() instanceof BoundExpression.Column column
+                  && column.levelsUp() == 0
+                  && column.index() == part.ordinal()
+              : comparison.subject().equals(expressions.get(part.expression()));
+      if (same
+          && comparable(part.type(), comparison.valueType())
+          && comparison.agreesWith(part.type())) {
+        found.add(comparison);
+      }
+    }
+    return found;
+  }
+
+  /// Returns whether the order of a part's values is that of its type compared with another.
+  static boolean comparable(SqlType part, SqlType value) {
+    return part.equals(value)
+        || (part.isInteger() && value.isInteger())
+        || (isFloat(part) && isFloat(value))
+        || (isText(part) && isText(value));
+  }
+
+  private static boolean isFloat(SqlType type) {
+    return type.equals(Types.FLOAT4) || type.equals(Types.FLOAT8);
+  }
+
+  private static boolean isText(SqlType type) {
+    return type.equals(Types.TEXT) || type.equals(Types.VARCHAR) || type.equals(Types.NAME);
+  }
+
+  private static @Nullable Comparison best(List<Comparison> comparisons) {
+    Comparison one = first(comparisons, Comparison.Kind.EQUAL, Comparison.Kind.IS_NULL);
+    return one == null ? first(comparisons, Comparison.Kind.IN, Comparison.Kind.IN) : one;
+  }
+
+  private static @Nullable Comparison first(
+      List<Comparison> comparisons, Comparison.Kind kind, Comparison.Kind other) {
+    for (Comparison comparison : comparisons) {
+      if (comparison.kind() == kind || comparison.kind() == other) {
+        return comparison;
+      }
+    }
+    return null;
+  }
+
+  /// Returns which of some conditions bound the keys.
+  List<BoundExpression> among(List<BoundExpression> conditions) {
+    List<BoundExpression> bounding = new ArrayList<>();
+    for (BoundExpression condition : conditions) {
+      Comparison comparison = Comparison.of(condition);
+      if (comparison != null
+          && (equal.contains(comparison) || comparison.equals(lower) || comparison.equals(upper))) {
+        bounding.add(condition);
+      }
+    }
+    return bounding;
+  }
+
+  /// Returns all comparisons that bound the keys.
+  List<Comparison> bounds() {
+    List<Comparison> bounds = new ArrayList<>(equal);
+    if (lower != null) {
+      bounds.add(lower);
+    }
+    if (upper != null) {
+      bounds.add(upper);
+    }
+    return bounds;
+  }
+
+  /// Returns whether nothing bounds the keys.
+  boolean unbounded() {
+    return equal.isEmpty() && lower == null && upper == null;
+  }
+
+  /// Returns whether each value of the equalities is that of at most one row.
+  boolean unique() {
+    return layout.index().alwaysUnique()
+        && equal.size() == layout.parts().size()
+        && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
+  }
+
+  /// Returns whether one shard has all the keys.
+  boolean oneShard() {
+    int from = layout.index().partFrom();
+    int to = from + layout.index().partCount();
+    if (equal.size() < to) {
+      return false;
+    }
+    for (Comparison point : equal.subList(from, to)) {
+      if (point.kind() == Comparison.Kind.IN) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

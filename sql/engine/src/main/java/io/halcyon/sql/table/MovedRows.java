@@ -1,0 +1,127 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Records where rows went whose primary key was changed. A row is stored under its primary key, so
+/// without these records a `READ COMMITTED` statement that waited for it would take it for deleted.
+///
+/// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
+/// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
+/// writes one record for their table instead. Records expire. Owned by the session's thread.
+final class MovedRows {
+  /// As long as a statement may read by default.
+  private static final Duration LIFE = Duration.ofDays(1);
+
+  private static final int RECORDS_MAX = 10_000;
+  private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
+
+  private final StorageTransaction transaction;
+  private long id;
+  private int step;
+  private int records;
+
+  /// One change of a primary key.
+  ///
+  /// @param step counts the batches of the transaction, the moves of each of which happen at once
+  /// @param to empty if the row has left its partition
+  record Move(long transaction, int step, byte[] to) {
+    /// Returns whether it is known to have happened after another one.
+    boolean follows(Move other) {
+      return transaction == other.transaction && step > other.step;
+    }
+  }
+
+  MovedRows(StorageTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /// Rows of a table get other primary keys; pairs of equal keys are passed over.
+  void record(TableDescriptor table, List<byte[]> from, List<byte[]> to) {
+    if (table.temporary() || !transaction.hasLockModes()) {
+      return;
+    }
+    id = id == 0 ? Randomness.identity() : id;
+    step++;
+    for (int row = 0; row < from.size(); row++) {
+      if (Arrays.equals(from.get(row), to.get(row))) {
+        continue;
+      }
+      if (records == RECORDS_MAX) {
+        transaction.putFor(keyOfTable(table), value(new byte[0]), LIFE);
+        return;
+      }
+      records++;
+      transaction.putFor(key(table, from.get(row)), value(to.get(row)), LIFE);
+    }
+  }
+
+  private byte[] value(byte[] to) {
+    return ByteBuffer.allocate(HEADER_BYTES + to.length).putLong(id).putInt(step).put(to).array();
+  }
+
+  /// Returns for each key the last move away from it that was committed after the snapshot of a
+  /// `READ COMMITTED` statement; null where there is none.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without a record of their own
+  static List<@Nullable Move> sinceSnapshot(
+      StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
+    List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
+    keys.add(keyOfTable(table));
+    List<byte @Nullable []> now = transaction.peekLatest(keys);
+    if (now.stream().allMatch(value -> value == null)) {
+      return Collections.nCopies(rows.size(), null);
+    }
+    List<byte @Nullable []> before = transaction.peek(keys);
+    if (now.getLast() != null && !Arrays.equals(now.getLast(), before.getLast())) {
+      throw StoredRowLocker.concurrentUpdate();
+    }
+    List<@Nullable Move> moves = new ArrayList<>(rows.size());
+    for (int i = 0; i < rows.size(); i++) {
+      byte[] value = now.get(i);
+      moves.add(value == null || Arrays.equals(value, before.get(i)) ? null : move(value));
+    }
+    return moves;
+  }
+
+  private static Move move(byte[] value) {
+    ByteBuffer header = ByteBuffer.wrap(value);
+    return new Move(
+        header.getLong(), header.getInt(), Arrays.copyOfRange(value, HEADER_BYTES, value.length));
+  }
+
+  private static byte[] keyOfTable(TableDescriptor table) {
+    return key(table, new byte[0]);
+  }
+
+  /// A primary key may be as long as a key can be, so it is hashed.
+  private static byte[] key(TableDescriptor table, byte[] row) {
+    ByteBuffer hash;
+    try {
+      hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(row));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+    KeyEncoder key = CatalogIndex.MOVED_ROWS.key();
+    int prefix = key.length();
+    int part = key.appendInt4(table.id(), KeyOrder.ASC_NULLS_LAST).length() - prefix;
+    return key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
+        .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, part)
+        .toBytes();
+  }
+}

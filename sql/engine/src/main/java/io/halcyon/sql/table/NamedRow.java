@@ -1,0 +1,107 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The one row that an `UPDATE` or `DELETE` names by its primary key, if the statement can do
+/// without reading it (docs/internals/two-phase-commit.md#blind-writes). Tables with triggers never
+/// get here. Stateless.
+final class NamedRow {
+  private NamedRow() {}
+
+  /// Returns the ordinals of the columns of a table that no index, foreign key, domain or generated
+  /// column depends on.
+  static Set<Integer> looseColumns(TableLayout layout) {
+    TableDescriptor table = layout.table();
+
+    Set<Integer> bound = new HashSet<>(layout.domains().keySet());
+    layout.invariantsBesideChecks().forEach(each -> BoundTrees.addColumns(each, bound));
+    for (IndexLayout index : layout.indexes()) {
+      index.subjects().forEach(each -> BoundTrees.addColumns(each, bound));
+      index.index().include().forEach(column -> bound.add(table.ordinal(column)));
+    }
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      key.columns().forEach(column -> bound.add(table.ordinal(column)));
+    }
+    return IntStream.range(0, table.columns().size())
+        .filter(i -> !bound.contains(i))
+        .filter(i -> table.columns().get(i).generated() != ColumnDescriptor.Generated.STORED)
+        .boxed()
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Returns whether nothing goes or happens along with a row that is removed.
+  static boolean goesAlone(TableDescriptor table, CatalogSnapshot catalog) {
+    return table.indexes().size() == 1 && catalog.referring(table.id()).isEmpty();
+  }
+
+  /// Returns the key of the row that a change is of if it is there; null unless there is just one.
+  static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
+    IndexMatch match = match(layout, source);
+    if (match == null
+        || Lists.any(layout.rows().parts(), part -> sharesKeys(part.type()))
+        || conditions(source).size() != match.equal().size()) {
+      return null;
+    }
+    List<KeyRange> points = KeyRanges.of(match, context).ranges();
+    return points.size() == 1 ? points.getFirst().start() : null;
+  }
+
+  /// Returns the equalities that give a change's whole primary key; null if there are none.
+  static @Nullable IndexMatch match(TableLayout layout, BoundQuery source) {
+    IndexMatch match =
+        StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions(source)));
+    boolean named =
+        match.unique()
+            && !Lists.any(
+                match.equal(),
+                part ->
+                    part.kind() != Comparison.Kind.EQUAL
+                        || !isGiven(Objects.requireNonNull(part.value())));
+    return named ? match : null;
+  }
+
+  private static List<BoundExpression> conditions(BoundQuery source) {
+    if (!(source instanceof BoundQuery.Filter(BoundQuery.Scan _, BoundExpression where))) {
+      return List.of();
+    }
+    return where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
+  }
+
+  /// Returns whether values that are not equal may have one key, so that only the row can tell.
+  private static boolean sharesKeys(SqlType type) {
+    return type.isArray() || type.equals(Types.BPCHAR);
+  }
+
+  /// Returns whether a value needs no row, and nobody can tell whether it was computed.
+  static boolean isGiven(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Column _, BoundExpression.Subquery _ -> false;
+      case BoundExpression.Call call
+          when call.function().volatility() == Function.Volatility.VOLATILE
+              || call.function().isOfUsers() ->
+          false;
+      default -> BoundTrees.allChildren(expression, NamedRow::isGiven);
+    };
+  }
+}

@@ -1,0 +1,92 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.DenseVector;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A top-N by distance that a vector index can serve.
+///
+/// @param ranking its first key is the distance; any others are columns that entries hold
+/// @param query the operand of the distance that is the same for all rows
+record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression query) {
+  /// Returns the search by the first index that fits; null if none does.
+  static @Nullable NearestNeighbours of(TableLayout table, TableAccess access, Ranking ranking) {
+    for (IndexLayout index : table.indexes()) {
+      if (index.index().vector() != null
+          && index.index().isPublic()
+          && access.lock() == null
+          && StoredTables.covers(index, access.conditions())) {
+        NearestNeighbours search = of(table.vectorIndex(index.index().number()), ranking);
+        if (search != null) {
+          return search;
+        }
+      }
+    }
+    return null;
+  }
+
+  /// Returns null unless the index orders as the ranking does.
+  static @Nullable NearestNeighbours of(VectorIndex index, Ranking ranking) {
+    if (ranking.count() == 0 || ranking.keys().isEmpty()) {
+      return null;
+    }
+    SortKey first = ranking.keys().getFirst();
+    if (first.descending()
+        || first.nullsFirst()
+        || !(first.expression() instanceof BoundExpression.Call call)
+        || call.function().isOfUsers()
+        || !call.function().name().equals(index.distance().function())
+        || !ranking.expressions().stream().skip(1).allMatch(key -> isHeld(key, index))) {
+      return null;
+    }
+    BoundExpression subject = Comparison.subject(index.layout().subjects().getFirst());
+    for (List<BoundExpression> operands : List.of(call.arguments(), call.arguments().reversed())) {
+      if (Comparison.subject(operands.getFirst()).equals(subject)
+          && Comparison.isFixed(operands.getLast())) {
+        return new NearestNeighbours(index, ranking, operands.getLast());
+      }
+    }
+    return null;
+  }
+
+  private static boolean isHeld(BoundExpression key, VectorIndex index) {
+    return key instanceof BoundExpression.Column column
+        && column.levelsUp() == 0
+        && StoredTables.holds(index.layout().entries(), Set.of(column.index()));
+  }
+
+  /// Returns the ranking with the query's value as a constant, which shards can evaluate.
+  Ranking around(DenseVector value) {
+    BoundExpression constant = new BoundExpression.Constant(query.at(), Types.VECTOR, -1, value);
+    return ranking.with(key ->
+        BoundTrees.replaceChildren(key, operand -> operand.equals(query) ? constant : operand));
+  }
+
+  /// Returns the access path, priced for the default settings of `hnsw`.
+  ///
+  /// @param tableRows an estimate
+  AccessPath path(double tableRows) {
+    IndexDescriptor described = index.layout().index();
+    double cost =
+        Math.pow(tableRows, 0.75) * StoredTables.SHARD_ROW_COST
+            + ranking.count() * StoredTables.entryCost(false);
+    return new AccessPath(
+        "Vector Index Scan using " + described.name(),
+        described.number(),
+        false,
+        ranking.count(),
+        cost,
+        List.of());
+  }
+}

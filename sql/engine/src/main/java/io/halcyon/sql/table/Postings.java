@@ -1,0 +1,219 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.RangePart;
+import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
+import io.halcyon.sql.value.Batch;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds rows by the entries of an inverted index: merges the *posting lists* of terms, which are
+/// in the order of the rows' keys, and counts in how many each row is (Zobel and Moffat, "Inverted
+/// files for text search engines", 2006, section 4). The lists are read side by side, a page of
+/// each in one request to every shard. It may name more rows than are searched for, never fewer.
+///
+/// Owned by one thread.
+final class Postings {
+  private static final int FIRST_PAGE = 128;
+
+  /// Of all lists together.
+  private static final int BUFFERED_MAX = 8_192;
+
+  private static final int TERM_END = StoredKey.SQL_PREFIX_BYTES + 1 + Long.BYTES;
+  private static final int TRAILER_BYTES = 2 * Short.BYTES;
+
+  private final StorageTransaction transaction;
+  private final KeyRange within;
+  private final double patience;
+
+  // In the order of their keys; without those that have ended or are given up.
+  private final List<Cursor> lists = new ArrayList<>();
+  private final Queue<Cursor> ready =
+      new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.rows.element(), b.rows.element()));
+  private int needed;
+  private int pageRows = FIRST_PAGE;
+  private double spent;
+  // The row that was passed last.
+  private byte @Nullable [] last;
+
+  /// One posting list.
+  private static final class Cursor {
+    // That of rows with too many terms.
+    private final boolean suffices;
+    private final Deque<byte[]> rows = new ArrayDeque<>();
+    private @Nullable KeyRange rest;
+    private long passed;
+
+    Cursor(KeyRange all, boolean suffices) {
+      this.rest = all;
+      this.suffices = suffices;
+    }
+  }
+
+  /// @param within the keys of the rows that may be found
+  /// @param patience when it has cost so much, all rows that follow are gone through instead
+  Postings(
+      StorageTransaction transaction,
+      EntryLayout index,
+      TermSearch search,
+      KeyRange within,
+      double patience) {
+    this.transaction = transaction;
+    this.within = within;
+    this.patience = patience;
+    this.needed = search.needed();
+    for (long term :
+        Stream.concat(search.terms().stream(), Stream.of(Terms.MANY)).sorted().toList()) {
+      byte[] prefix = index.prefix().appendInt8(term, KeyOrder.ASC_NULLS_LAST).toBytes();
+      KeyRange entries =
+          new KeyRange(
+              bound(prefix, within.start()), bound(prefix, within.toBefore()), within.part());
+      lists.add(new Cursor(entries, term == Terms.MANY));
+    }
+  }
+
+  /// Returns where a bound of rows is in the list of a term.
+  private byte[] bound(byte[] term, byte[] ofRows) {
+    int prefix = StoredKey.SQL_PREFIX_BYTES;
+    if (ofRows.length < prefix || !Arrays.equals(ofRows, 0, prefix, within.start(), 0, prefix)) {
+      return KeyRanges.end(term);
+    }
+    return KeyRanges.cut(
+        ByteBuffer.allocate(term.length + ofRows.length - prefix)
+            .put(term)
+            .put(ofRows, prefix, ofRows.length - prefix)
+            .array());
+  }
+
+  /// Returns the key of an entry's row: the same but for its beginning, and for where its trailer
+  /// says that the distribution part is.
+  private byte[] row(byte[] entry) {
+    int prefix = StoredKey.SQL_PREFIX_BYTES;
+    ByteBuffer key = ByteBuffer.allocate(entry.length - TERM_END + prefix);
+    key.put(within.start(), 0, prefix).put(entry, TERM_END, entry.length - TERM_END);
+    int trailer = key.capacity() - TRAILER_BYTES;
+    return key.putShort(trailer, (short) (key.getShort(trailer) - (TERM_END - prefix))).array();
+  }
+
+  /// Returns the next keys of rows, in their order: points, or at last a range of all that are
+  /// left. None when there are no more.
+  List<KeyRange> next(int most) {
+    List<byte[]> found = new ArrayList<>();
+    while (found.size() < most && !lists.isEmpty()) {
+      if (spent > patience && last != null && found.isEmpty()) {
+        lists.clear();
+        return List.of(within.behind(last, false));
+      } else if (ready.size() == lists.size()) {
+        passNextRow(found);
+      } else if (found.isEmpty()) {
+        giveUpDense();
+        read();
+      } else {
+        break;
+      }
+    }
+    spent += found.size() * StoredTables.entryCost(false);
+    return KeyRange.points(found);
+  }
+
+  private void passNextRow(List<byte[]> found) {
+    byte[] row = ready.element().rows.element();
+    int count = 0;
+    boolean ended = false;
+    while (!ready.isEmpty() && Arrays.equals(ready.element().rows.element(), row)) {
+      Cursor list = ready.remove();
+      list.rows.remove();
+      list.passed++;
+      count += list.suffices ? needed : 1;
+      if (!list.rows.isEmpty()) {
+        ready.add(list);
+      }
+      ended |= list.rows.isEmpty() && list.rest == null;
+    }
+    if (count >= needed) {
+      found.add(row);
+    }
+    last = row;
+    if (ended) {
+      tidy();
+    }
+  }
+
+  /// Forgets the lists that have ended, and all if too few are left.
+  private void tidy() {
+    lists.removeIf(list -> list.rows.isEmpty() && list.rest == null);
+    if (ofTerms().size() < needed) {
+      lists.removeIf(list -> !list.suffices);
+      ready.removeIf(list -> !list.suffices);
+    }
+  }
+
+  private List<Cursor> ofTerms() {
+    return Lists.filter(lists, list -> !list.suffices);
+  }
+
+  /// Takes it that all rows have a term whose list costs more to read than the rows would that it
+  /// could rule out. Any row is in one of the sparsest lists, of as many as may lack it and one
+  /// more.
+  private void giveUpDense() {
+    List<Cursor> sparseFirst = new ArrayList<>(ofTerms());
+    sparseFirst.sort(Comparator.comparingLong(list -> list.passed));
+    int sparse = Math.max(0, sparseFirst.size() - needed + 1);
+    long rowsMax = sparseFirst.subList(0, sparse).stream().mapToLong(list -> list.passed).sum();
+    for (Cursor list : sparseFirst.subList(sparse, sparseFirst.size())) {
+      if (list.passed >= FIRST_PAGE / 2.0 + rowsMax * StoredTables.entryCost(false)) {
+        lists.remove(list);
+        ready.remove(list);
+        needed--;
+      }
+    }
+    tidy();
+  }
+
+  /// Reads on in the lists that are running out; in all, so that they do not one after the other.
+  private void read() {
+    int each = Math.clamp(BUFFERED_MAX / Math.max(1, lists.size()), 1, pageRows);
+    List<Cursor> low =
+        lists.stream()
+            .filter(list -> list.rest != null && list.rows.size() <= each / 2)
+            .limit(StorageTransaction.RANGES_MAX)
+            .toList();
+    if (low.isEmpty() || ready.size() == lists.size()) {
+      return;
+    }
+    List<KeyRange> ranges = Lists.map(low, list -> Objects.requireNonNull(list.rest));
+    List<RangePart> parts =
+        transaction.scanAll(new RangesRequest(ranges, each * low.size(), each, false));
+    for (int i = 0; i < low.size(); i++) {
+      Cursor list = low.get(i);
+      List<byte[]> entries = parts.get(i).keys();
+      spent += entries.size();
+      boolean wasEmpty = list.rows.isEmpty();
+      entries.forEach(entry -> list.rows.add(row(entry)));
+      list.rest =
+          entries.size() < each
+              ? parts.get(i).rest()
+              : ranges.get(i).behind(entries.getLast(), false);
+      if (wasEmpty && !entries.isEmpty()) {
+        ready.add(list);
+      }
+    }
+    pageRows = Math.min(Batch.ROWS, pageRows * 4);
+    tidy();
+  }
+}

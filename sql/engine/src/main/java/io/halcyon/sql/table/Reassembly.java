@@ -1,0 +1,36 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+
+/// Puts rows that were processed partition by partition back into the order of their batch. Owned
+/// by one thread.
+final class Reassembly {
+  private final List<Batch> parts = new ArrayList<>();
+  // Maps a row's place in the batch to its place among all parts.
+  private final Map<Integer, Integer> order = new TreeMap<>();
+
+  /// @param places gives the place in the batch of each of these rows
+  void add(Batch rows, IntUnaryOperator places) {
+    parts.add(rows);
+    for (int row = 0; row < rows.size(); row++) {
+      order.put(places.applyAsInt(row), order.size());
+    }
+  }
+
+  /// Returns the places of the rows that were added, ascending.
+  int[] places() {
+    return order.keySet().stream().mapToInt(Integer::intValue).toArray();
+  }
+
+  Batch rows(List<OutputColumn> columns) {
+    return Batches.concat(parts, columns)
+        .select(order.values().stream().mapToInt(Integer::intValue).toArray(), order.size());
+  }
+}

@@ -1,0 +1,108 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Looks whether rows that are stored meet a foreign key that nobody has obeyed so far. Keeps no
+/// more than a batch in memory, deferred or not. Owned by one thread.
+///
+/// @param catalog has the key
+/// @param layouts of its tables, with those indexes that can be searched
+record ReferenceCheck(
+    CatalogSnapshot catalog,
+    LongFunction<TableLayout> layouts,
+    KnownStatistics statistics,
+    EvaluationContext context) {
+
+  /// Returns the keys of the rows that may be referred to.
+  KeyRange parents(ForeignKeyDescriptor key) {
+    return layouts.apply(key.table()).rows().all();
+  }
+
+  /// @throws io.halcyon.sql.error.SqlError 23503 if the snapshot has a row with the values of one
+  ///   of these, and no parent for it
+  void requireParents(
+      StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+    StoredTables tables =
+        new StoredTables(
+            snapshot, layouts, new PartitionRouter(() -> catalog, layouts), statistics, _ -> {});
+    Changes checks =
+        new Changes(
+            snapshot,
+            () -> catalog,
+            layouts,
+            tables,
+            TransactionMode.Isolation.SERIALIZABLE,
+            new Deferrals(() -> MemoryBudget.alone(0)),
+            () -> RowVersions.NONE);
+    checks.statement(context);
+    checks.checkForeignKey(child, key, rows);
+    checks.statementEnded();
+    checks.committing(context);
+  }
+
+  /// Requires that all rows have their parents.
+  void requireAll(StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
+    TableLayout layout = layouts.apply(child.id());
+    RowSource.forEach(
+        snapshot,
+        layout,
+        List.of(layout.rows().all()),
+        context,
+        rows -> requireParents(snapshot, child, key, rows));
+  }
+
+  /// Requires that no row has lost its parent between two snapshots.
+  ///
+  /// @param changed keys of rows that have changed in between, of any tables
+  void requireKept(
+      List<byte[]> changed,
+      StorageTransaction before,
+      StorageTransaction after,
+      TableDescriptor child,
+      ForeignKeyDescriptor key) {
+    TableLayout parent = layouts.apply(key.table());
+    List<KeyRange> rows = KeyRange.points(changed.stream().filter(parents(key)::contains).toList());
+    RowSource.forEach(
+        before,
+        parent,
+        rows,
+        context,
+        was -> requireParents(after, child, key, referring(child, key, parent.table(), was)));
+  }
+
+  /// Returns a row for each of some parents that refers to it, where there can be one.
+  private Batch referring(
+      TableDescriptor child, ForeignKeyDescriptor key, TableDescriptor parent, Batch parents) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (int row = 0; row < parents.size(); row++) {
+      @Nullable Object[] made = new @Nullable Object[child.columns().size()];
+      boolean whole = true;
+      for (int i = 0; i < key.columns().size(); i++) {
+        int ordinal = child.ordinal(key.columns().get(i));
+        Object value = parents.columns().get(parent.ordinal(key.referenced().get(i))).get(row);
+        made[ordinal] =
+            value == null ? null : ReferringTypes.of(child.columns().get(ordinal).sqlType(), value);
+        whole &= made[ordinal] != null;
+      }
+      if (whole) {
+        rows.add(made);
+      }
+    }
+    return Batches.of(rows, child.relation("").outputs());
+  }
+}

@@ -1,0 +1,72 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.RowsCodec;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Keeps changed rows for foreign keys and triggers that need them later: the first in memory, the
+/// others on disk. Owned by the session's thread.
+final class RetainedRows implements AutoCloseable {
+  /// Of the work that waits for a batch on disk.
+  private static final int HANDLE_BYTES = 128;
+
+  private final StorageTransaction transaction;
+  private final Deferrals deferrals;
+  private final SpillingMap encoded;
+  private long batches;
+  private long memoryBytes;
+  private long reservedBytes;
+
+  RetainedRows(StorageTransaction transaction, Deferrals deferrals) {
+    this.transaction = transaction;
+    this.deferrals = deferrals;
+    this.encoded = new SpillingMap(transaction);
+  }
+
+  /// Returns what gives the rows back, until this is closed.
+  Supplier<Batch> retain(Batch rows, Supplier<List<SqlType>> columns) {
+    long bytes = Footprint.of(rows);
+    List<SqlType> types = memoryBytes + bytes > transaction.spillBytes() ? columns.get() : null;
+    if (types == null || !types.stream().allMatch(ValueCodec::writes)) {
+      inMemory(bytes);
+      return () -> rows;
+    }
+    inMemory(HANDLE_BYTES);
+    ByteSink sink = new ByteSink();
+    RowsCodec.write(rows, types, sink);
+    byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(batches++).array();
+    encoded.put(key, sink.toBytes());
+    return () -> RowsCodec.read(types, new ByteSource(Objects.requireNonNull(encoded.get(key))));
+  }
+
+  /// Accounts for per-row state that cannot go to disk.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for it
+  void inMemory(long bytes) {
+    memoryBytes += bytes;
+    if (memoryBytes > transaction.spillBytes()) {
+      reservedBytes += deferrals.memory().reserve(bytes);
+    }
+  }
+
+  /// Drops all rows; it may be used again.
+  @Override
+  public void close() {
+    encoded.close();
+    if (reservedBytes > 0) {
+      deferrals.memory().release(reservedBytes);
+    }
+    reservedBytes = 0;
+    memoryBytes = 0;
+  }
+}

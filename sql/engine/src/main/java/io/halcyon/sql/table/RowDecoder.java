@@ -1,0 +1,162 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.encoding.ValuesApart.Pointer;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.EntrySource.Page;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Makes batches of the entries that a {@link RowSource} has read, and reads the {@linkplain
+/// ValuesApart values that are apart}. Batches are as wide as the relation; columns that are not
+/// needed are NULL. Owned by one thread.
+final class RowDecoder {
+  private final StorageTransaction transaction;
+  private final EntryLayout rows;
+  private final int width;
+  private final EvaluationContext context;
+  private final boolean raw;
+  // By ordinal, where a column is among those that are decoded; -1 for none.
+  private final int[] slots;
+
+  /// @param needed by ordinal; the one behind the table's is for the rows as they are stored
+  RowDecoder(
+      StorageTransaction transaction,
+      EntryLayout rows,
+      Set<Integer> needed,
+      int width,
+      EvaluationContext context) {
+    this.transaction = transaction;
+    this.rows = rows;
+    this.width = width;
+    this.context = context;
+    this.slots = new int[rows.table().columns().size()];
+    this.raw = needed.contains(slots.length);
+    Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
+  }
+
+  boolean needsValuesApart(byte[] value) {
+    return ValuesApart.any(value) && !rows.apart().among(value, slots).isEmpty();
+  }
+
+  /// Returns the columns that are needed, of entries that hold them.
+  Batch decoded(EntryLayout index, Page page) {
+    return decoded(index, page, slots, (ordinal, value) -> read(ordinal, value, page.lock()));
+  }
+
+  /// Returns only the columns of the primary key, of the entries of another index.
+  Batch keyColumns(EntryLayout index, Page page) {
+    return columns(index, page, Lists.map(rows.parts(), EntryLayout.KeyPart::ordinal));
+  }
+
+  /// Returns only some columns, which the entries of another index hold.
+  Batch columns(EntryLayout index, Page page, Collection<Integer> ordinals) {
+    int[] wanted = new int[slots.length];
+    Arrays.fill(wanted, -1);
+    ordinals.forEach(ordinal -> wanted[ordinal] = ordinal);
+    return decoded(index, page, wanted, (_, _) -> null);
+  }
+
+  /// Returns the first row of a page, or none if it does not meet some conditions. What it has
+  /// apart is read only when it comes to that.
+  Batch met(Page page, List<BoundExpression> conditions, List<CompiledExpression> compiled) {
+    Map<Integer, Pointer> unread = rows.apart().among(page.values().getFirst(), slots);
+    Batch row = decoded(rows, page.first(1), slots, (_, _) -> null);
+    // The values of the row before are kept by now, or gone.
+    context.room().evaluating(row);
+    for (int i = 0; i < conditions.size(); i++) {
+      Set<Integer> looked = new HashSet<>();
+      BoundTrees.addColumns(conditions.get(i), looked);
+      row = compiled.get(i).filter(with(row, looked, unread, page.lock()), context);
+      if (row.size() == 0) {
+        return row;
+      }
+    }
+    return with(row, Set.copyOf(unread.keySet()), unread, page.lock());
+  }
+
+  private Batch with(
+      Batch row, Set<Integer> ordinals, Map<Integer, Pointer> unread, @Nullable RowLock lock) {
+    List<Vector> columns = new ArrayList<>(row.columns());
+    for (int ordinal : ordinals) {
+      Pointer value = unread.remove(ordinal);
+      if (value != null) {
+        columns.set(ordinal, Vector.repeat(carrier(ordinal), read(ordinal, value, lock), 1));
+      }
+    }
+    return new Batch(1, columns);
+  }
+
+  /// @param lock of the row, which may then be newer than the snapshot
+  private Object read(int ordinal, Pointer value, @Nullable RowLock lock) {
+    context.room().made(value.length());
+    return rows.apart()
+        .read(
+            ordinal,
+            value,
+            keys ->
+                lock == null
+                    ? transaction.get(keys)
+                    : transaction.lock(keys, lock.strength(), LockWait.WAIT).values());
+  }
+
+  private Batch decoded(
+      EntryLayout index,
+      Page page,
+      int[] wanted,
+      BiFunction<Integer, Pointer, @Nullable Object> elsewhere) {
+    int size = page.keys().size();
+    VectorBuilder[] builders = new VectorBuilder[wanted.length];
+    for (int ordinal = 0; ordinal < wanted.length; ordinal++) {
+      if (wanted[ordinal] >= 0) {
+        builders[ordinal] = new VectorBuilder(carrier(ordinal), size);
+      }
+    }
+    for (int row = 0; row < size; row++) {
+      index.read(page.keys().get(row), page.values().get(row), wanted, builders, row, elsewhere);
+    }
+    List<Vector> columns = new ArrayList<>(width);
+    for (int ordinal = 0; ordinal < width; ordinal++) {
+      if (ordinal < wanted.length && wanted[ordinal] >= 0) {
+        columns.add(builders[ordinal].build(size));
+      } else if (ordinal == wanted.length && raw && index.index().primary()) {
+        columns.add(stored(page.values()));
+      } else {
+        Carrier carrier = ordinal < wanted.length ? carrier(ordinal) : Carrier.OBJECT;
+        columns.add(Vector.repeat(carrier, null, size));
+      }
+    }
+    return new Batch(size, columns);
+  }
+
+  private Carrier carrier(int ordinal) {
+    return rows.table().columns().get(ordinal).sqlType().carrier();
+  }
+
+  private static Vector stored(List<byte[]> values) {
+    VectorBuilder builder = new VectorBuilder(Types.BYTEA.carrier(), values.size());
+    values.forEach(value -> builder.add(new Bytes(value)));
+    return builder.build();
+  }
+}

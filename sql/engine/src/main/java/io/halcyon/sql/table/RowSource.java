@@ -1,0 +1,354 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Turns entries of an index into the rows that are wanted: decodes the columns that are needed,
+/// gets the rows themselves where an entry does not hold them, checks the conditions, locks. Owned
+/// by one thread.
+final class RowSource implements BatchSource {
+  /// Shards search for rows to change if at most one of so many has met the conditions so far: each
+  /// that they find is read a second time.
+  private static final int SEARCHED_PER_ROW_MIN = 8;
+
+  /// A keyset predicate drops a few entries at the start of a page; shards follow so many more.
+  private static final int JOINED_SPARE = 4;
+
+  /// Of entries that the sieve may drop, shards follow so many if there is no limit.
+  private static final int SIEVED_JOINED_MAX = 24;
+
+  private final StorageTransaction transaction;
+  private final TableLayout layout;
+  private final EntryLayout index;
+  private final EntrySource entries;
+  private final TableAccess access;
+  private final EvaluationContext context;
+  private final boolean fetches;
+  private final int width;
+  private final boolean raw;
+  private final RowDecoder decoder;
+  private final List<CompiledExpression> conditions;
+  private @Nullable EntrySieve sieve;
+  private @Nullable RowLocker locker;
+  private boolean shardsHelp;
+  private ShardWork work = ShardWork.NONE;
+  // Made when a range turns out to be long: that costs more than a short one does.
+  private @Nullable ShardRows shards;
+  private List<CompiledExpression> leftToCheck = List.of();
+  private boolean atShards;
+  private boolean shardsSearch;
+  private @Nullable ShardSearch search;
+  // Reads the rows that shards have named.
+  private @Nullable EntrySource found;
+  private DoublePredicate goesOn = _ -> true;
+  private Runnable onClose = () -> {};
+  private long examined;
+  private long passed;
+  // Up to so many rows are fetched only as far as they are still missing.
+  private long limit;
+
+  // Entries whose rows were too large to be read with those before them.
+  private EntrySource.@Nullable Page unfetched;
+  // What is left of a page behind a row that was taken by itself.
+  private EntrySource.@Nullable Page undecoded;
+
+  RowSource(
+      StorageTransaction transaction,
+      TableLayout layout,
+      EntryLayout index,
+      EntrySource entries,
+      TableAccess access,
+      EvaluationContext context) {
+    this.transaction = transaction;
+    this.layout = layout;
+    this.index = index;
+    this.entries = entries;
+    this.access = access;
+    this.context = context;
+    this.width = access.relation().columns().size();
+    Set<Integer> needed = StoredTables.needed(access);
+    this.raw = needed.contains(layout.table().columns().size());
+    this.fetches = !StoredTables.holds(index, needed);
+    if (access.lock() != null) {
+      layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
+    }
+    this.decoder = new RowDecoder(transaction, layout.rows(), needed, width, context);
+    List<CompiledExpression> compiled = new ArrayList<>();
+    for (BoundExpression condition : access.conditions()) {
+      compiled.add(CompiledExpression.folded(condition, width, context));
+    }
+    this.conditions = compiled;
+    if (fetches) {
+      hint(Batch.ROWS);
+    }
+  }
+
+  private void hint(long rows) {
+    entries.hint(new RowHint(layout.rowKeyMapping(index), (int) rows));
+  }
+
+  /// Hands out rows of a table with all their columns, in the order of the ranges.
+  static void forEach(
+      StorageTransaction transaction,
+      TableLayout layout,
+      List<KeyRange> ranges,
+      EvaluationContext context,
+      Consumer<Batch> taker) {
+    TableAccess access = TableAccess.whole(layout.table().relation(""), List.of(), Long.MAX_VALUE);
+    EntrySource entries = new EntrySource(transaction, ranges, EntrySource.Manner.ALL, null);
+    try (RowSource rows =
+        new RowSource(transaction, layout, layout.rows(), entries, access, context)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        taker.accept(batch);
+      }
+    }
+  }
+
+  /// Lets shards evaluate what is left of long ranges; rows come in no order then.
+  RowSource withShards(ShardWork work) {
+    this.shardsHelp = !fetches && !raw && access.lock() == null;
+    this.shardsSearch = !shardsHelp && index.index().primary();
+    this.work = work;
+    return this;
+  }
+
+  /// Spares it the rows of entries that show by themselves that they are not wanted.
+  ///
+  /// @param match bounds the keys that it reads
+  RowSource sieved(IndexMatch match) {
+    if (fetches && access.conditions().size() > match.equal().size()) {
+      List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
+      unbounded.removeAll(match.among(unbounded));
+      EntrySieve made = new EntrySieve(index, unbounded, width, context);
+      if (made.size() > 0) {
+        sieve = made;
+        boolean limited = access.rowsMax() < Batch.ROWS;
+        limit = limited && made.size() == unbounded.size() ? access.rowsMax() : 0;
+        hint(limited ? access.rowsMax() + JOINED_SPARE : SIEVED_JOINED_MAX);
+      }
+    }
+    return this;
+  }
+
+  /// Makes it end early when it is told to, as {@link io.halcyon.sql.access.Tables#openWhile}.
+  RowSource onlyWhile(DoublePredicate goesOn) {
+    this.goesOn = goesOn;
+    return this;
+  }
+
+  /// Makes it lock the rows that meet the conditions, unless they were locked as they were read.
+  RowSource lockedBy(RowLocker locker) {
+    this.locker = locker;
+    return this;
+  }
+
+  RowSource onClose(Runnable action) {
+    this.onClose = action;
+    return this;
+  }
+
+  private ShardRows shards() {
+    if (shards == null) {
+      shards = ShardRows.of(transaction, index, access, work, context);
+      leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
+    }
+    return shards;
+  }
+
+  /// Returns more rows that shards have evaluated, after having had them begin with the rest of a
+  /// long range; null if there are none.
+  private @Nullable Batch fromShards() {
+    if (!atShards) {
+      KeyRange rest = entries.longRest();
+      if (rest == null) {
+        return null;
+      }
+      shards().begin(rest);
+      entries.skip(rest);
+      atShards = true;
+    }
+    Batch batch = shards().next();
+    atShards = batch != null;
+    return batch;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    while (true) {
+      Batch evaluated = shardsHelp ? fromShards() : null;
+      if (evaluated != null) {
+        Batch rows = checked(evaluated, leftToCheck);
+        if (rows.size() > 0) {
+          return projected(rows);
+        }
+        continue;
+      }
+      if (!goesOn.test(examined * StoredTables.entryCost(!fetches))) {
+        return null;
+      }
+      EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
+      if (page == null) {
+        return null;
+      }
+      if (page.keys().isEmpty()) {
+        continue;
+      }
+      Batch rows = met(page);
+      passed += rows.size();
+      if (locker != null && page.lock() == null && rows.size() > 0) {
+        RowLocker.Locked locked = locker.lock(rows);
+        rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
+      }
+
+      if (rows.size() > 0) {
+        return projected(rows);
+      }
+    }
+  }
+
+  /// Returns entries that hold all columns that are needed; none if the sieve has left none.
+  private EntrySource.@Nullable Page nextFetched() {
+    EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
+    if (page == null) {
+      return null;
+    }
+    if (sieve != null && unfetched == null) {
+      int read = page.keys().size();
+      examined += read;
+      page = sieve.pass(page, decoder);
+      if (read - page.keys().size() > JOINED_SPARE) {
+        entries.hint(null);
+      } else {
+        hint(Batch.ROWS);
+      }
+      examined -= page.keys().size();
+      if (page.keys().isEmpty()) {
+        context.room().requireGoing();
+        return page;
+      }
+    }
+    EntrySource.Page whole = fetches ? fetched(page) : page;
+    context.room().paged(whole.bytes());
+    return whole;
+  }
+
+  /// Returns those of the first rows of a page that meet the conditions. One that needs values
+  /// which are apart is taken by itself.
+  private Batch met(EntrySource.Page page) {
+    int count = 0;
+    while (count < page.keys().size() && !decoder.needsValuesApart(page.values().get(count))) {
+      count++;
+    }
+    examined += Math.max(1, count);
+    undecoded = page.after(Math.max(1, count));
+    if (count == 0) {
+      return decoder.met(page, access.conditions(), conditions);
+    }
+    EntryLayout holder = fetches ? layout.rows() : index;
+    return checked(decoder.decoded(holder, page.first(count)), conditions);
+  }
+
+  private EntrySource.@Nullable Page nextPage() {
+    KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
+    if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
+      search = ShardSearch.begin(transaction, index, access, rest, context, layout::primaryKeys);
+      shardsSearch = search != null;
+      if (shardsSearch) {
+        entries.skip(rest);
+      }
+    }
+    while (true) {
+      EntrySource.Page page = found == null ? null : found.next();
+      if (page != null) {
+        return page;
+      }
+      List<KeyRange> keys = named();
+      if (keys.isEmpty()) {
+        found = null;
+        return entries.next();
+      }
+      found = new EntrySource(transaction, keys, EntrySource.Manner.ALL, null);
+    }
+  }
+
+  /// Returns more of the rows that shards have only named.
+  private List<KeyRange> named() {
+    if (search == null) {
+      return shards == null ? List.of() : KeyRange.points(shards.passedOver());
+    }
+    List<KeyRange> keys = search.next(StoredRowLocker.CHANGES_LOCKED_MAX);
+    search = keys.isEmpty() ? null : search;
+    return keys;
+  }
+
+  private Batch checked(Batch rows, List<CompiledExpression> by) {
+    Batch met = rows;
+    for (CompiledExpression condition : by) {
+      if (met.size() > 0) {
+        met = condition.filter(met, context);
+      }
+    }
+    return met;
+  }
+
+  private Batch projected(Batch rows) {
+    List<Vector> columns = new ArrayList<>(access.columns().size());
+    for (int ordinal : access.columns()) {
+      columns.add(rows.columns().get(ordinal));
+    }
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Returns the rows that entries belong to.
+  private EntrySource.Page fetched(EntrySource.Page page) {
+    int count =
+        (int) Math.min(page.keys().size(), passed < limit ? limit - passed : Long.MAX_VALUE);
+    List<byte[]> keys = layout.primaryKeys(decoder.keyColumns(index, page.first(count)));
+    List<byte[]> values = new ArrayList<>(keys.size());
+    List<byte[]> present = new ArrayList<>(keys.size());
+    int read = 0;
+    for (byte[] value : entries.readFirst(keys, page.lock())) {
+      byte[] key = keys.get(read++);
+      if (value != null) {
+        present.add(key);
+        values.add(value);
+      } else if (!transaction.hasWritten(key)) {
+        // Under READ COMMITTED it may have removed a later version, with other entries.
+        throw new SqlError(
+            SqlState.DATA_CORRUPTED,
+            "index \"%s\" has an entry without a row".formatted(index.index().name()));
+      }
+    }
+    unfetched = page.after(read);
+    return new EntrySource.Page(present, values, page.lock());
+  }
+
+  @Override
+  public void close() {
+    if (shards != null) {
+      shards.close();
+    }
+    if (search != null) {
+      search.close();
+    }
+    onClose.run();
+  }
+}

@@ -1,0 +1,118 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.access.JoinAccess;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.fragment.Fragment;
+import io.halcyon.sql.fragment.FragmentOutput;
+import io.halcyon.sql.fragment.JoinPipeline;
+import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the pages of a fragment with joins, and has the router join the rows that shards did not.
+/// Owned by one thread.
+final class ShardJoinSource implements BatchSource {
+  private final ShardScan scan;
+  private final Fragment fragment;
+  private final JoinAccess access;
+  private final Function<List<byte[]>, BatchSource> rowsByKey;
+  private final ValueRoom room;
+  private final Deque<Batch> joined = new ArrayDeque<>();
+  private final Deque<Batch> unjoined = new ArrayDeque<>();
+  // Rows with out-of-line values, which shards have only named.
+  private @Nullable BatchSource named;
+  private @Nullable BatchSource routerJoin;
+
+  ShardJoinSource(
+      ShardScan scan,
+      Fragment fragment,
+      JoinAccess access,
+      Function<List<byte[]>, BatchSource> rowsByKey,
+      ValueRoom room) {
+    this.scan = scan;
+    this.fragment = fragment;
+    this.access = access;
+    this.rowsByKey = rowsByKey;
+    this.room = room;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    while (joined.isEmpty()) {
+      room.requireGoing();
+      if (routerJoin != null) {
+        routerJoin = pull(routerJoin, joined::add);
+      } else if (!unjoined.isEmpty()) {
+        routerJoin = access.router().apply(unjoined.remove());
+      } else if (named != null) {
+        named = pull(named, rows -> leaveToRouter(rows, access.table().access().columns()));
+      } else if (!readPage()) {
+        return null;
+      }
+    }
+    return joined.remove();
+  }
+
+  /// Hands out a batch and returns the source, or closes it at its end and returns null.
+  private static @Nullable BatchSource pull(BatchSource source, Consumer<Batch> taker) {
+    Batch rows = source.next();
+    if (rows == null) {
+      source.close();
+      return null;
+    }
+    taker.accept(rows);
+    return source;
+  }
+
+  private boolean readPage() {
+    byte[] page = scan.next();
+    if (page == null) {
+      return false;
+    }
+    room.paged(page.length);
+    List<byte[]> keys = new ArrayList<>();
+    ByteSource in = FragmentOutput.open(page, keys::add);
+    named = keys.isEmpty() ? null : rowsByKey.apply(keys);
+    JoinPipeline.Header header = JoinPipeline.readHeader(fragment, in);
+    access.counts().accept(header.counts());
+    header.unjoined().forEach(rows -> leaveToRouter(rows, JoinPipeline.tableColumns(fragment)));
+    if (fragment.groups() == null) {
+      joined.addAll(FragmentOutput.rows(fragment, in));
+    } else {
+      FragmentOutput.groups(in, Objects.requireNonNull(access.groups()));
+    }
+    return true;
+  }
+
+  private void leaveToRouter(Batch rows, List<Integer> ordinals) {
+    List<Vector> wide =
+        new ArrayList<>(
+            Batches.nulls(access.table().access().relation().outputs(), rows.size()).columns());
+    for (int i = 0; i < ordinals.size(); i++) {
+      wide.set(ordinals.get(i), rows.columns().get(i));
+    }
+    unjoined.add(new Batch(rows.size(), wide));
+  }
+
+  @Override
+  public void close() {
+    scan.close();
+    if (named != null) {
+      named.close();
+    }
+    if (routerJoin != null) {
+      routerJoin.close();
+    }
+  }
+}

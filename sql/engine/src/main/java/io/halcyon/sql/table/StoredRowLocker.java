@@ -1,0 +1,237 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
+import io.halcyon.sql.table.EntrySource.Page;
+import io.halcyon.sql.table.MovedRows.Move;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Locks rows that a statement has read, and finds out what has become of them.
+///
+/// In a transaction of one snapshot a row that has changed since is a conflict, which the storage
+/// reports. Under `READ COMMITTED` the statement goes on from the row as it is now, under whichever
+/// primary key. `KEY SHARE` leaves a row as it was read unless a key column has changed.
+///
+/// Owned by the session's thread.
+final class StoredRowLocker implements RowLocker {
+  /// More rows than this are changed without being locked before: locks are in a leader's memory.
+  static final int CHANGES_LOCKED_MAX = 10_000;
+
+  private static final int MOVES_FOLLOWED_MAX = 100;
+
+  private final StorageTransaction transaction;
+  private final TableLayout layout;
+  private final RowLock lock;
+  private final boolean readCommitted;
+  private final Set<Integer> needed;
+  private final RowDecoder decoder;
+  private final List<OutputColumn> outputs;
+  private int locked;
+  private boolean detached;
+  // The statement's, once it is detached.
+  private long snapshot;
+
+  /// @param access with its lock
+  StoredRowLocker(
+      StorageTransaction transaction,
+      TableLayout layout,
+      TableAccess access,
+      boolean readCommitted,
+      EvaluationContext context) {
+    this.transaction = transaction;
+    this.layout = layout;
+    this.lock = Objects.requireNonNull(access.lock());
+    this.readCommitted = readCommitted;
+    this.outputs = access.relation().outputs();
+    this.needed = StoredTables.needed(access);
+    layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
+    this.decoder =
+        new RowDecoder(
+            transaction, layout.rows(), needed, access.relation().columns().size(), context);
+  }
+
+  /// A row as its lock shows it.
+  ///
+  /// @param asRead whether it counts as unchanged, whatever its value
+  private record Current(byte[] key, byte[] value, boolean asRead) {}
+
+  @Override
+  public void detach() {
+    detached = true;
+    snapshot = transaction.swapSnapshot(0);
+    var _ = transaction.swapSnapshot(snapshot);
+  }
+
+  @Override
+  public Locked lock(Batch rows) {
+    if (lock.namedOnly() && locked >= CHANGES_LOCKED_MAX) {
+      return new Locked(rows, IntStream.range(0, rows.size()).toArray(), new BitSet());
+    }
+    locked += rows.size();
+    if (!detached) {
+      return compared(rows, current(layout.primaryKeys(rows)));
+    }
+    long later = transaction.swapSnapshot(snapshot);
+    List<@Nullable Current> current = current(layout.primaryKeys(rows));
+    var _ = transaction.swapSnapshot(later);
+    return compared(rows, current);
+  }
+
+  /// Locks rows, and returns them; null for those that are skipped or gone.
+  private List<@Nullable Current> current(List<byte[]> keys) {
+    LockedRows taken = transaction.lock(keys, lock.strength(), lock.policy(), true);
+    List<@Nullable Current> current = new ArrayList<>(keys.size());
+    List<Integer> changed = new ArrayList<>();
+    for (int row = 0; row < keys.size(); row++) {
+      byte[] value = taken.values().get(row);
+      current.add(
+          value == null
+              ? null
+              : new Current(
+                  keys.get(row),
+                  value,
+                  lock.strength() == LockStrength.KEY_SHARE && !taken.changed()[row]));
+      if (taken.changed()[row]) {
+        changed.add(row);
+      }
+    }
+    if (!changed.isEmpty() && lock.strength() == LockStrength.KEY_SHARE) {
+      compareKeys(keys, changed, current);
+    }
+    if (!changed.isEmpty() && readCommitted && transaction.hasLockModes()) {
+      List<@Nullable Move> moves =
+          MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
+      for (int i = 0; i < changed.size(); i++) {
+        Move move = moves.get(i);
+        if (move != null) {
+          current.set(changed.get(i), follow(move));
+        }
+      }
+    }
+    return current;
+  }
+
+  /// A `KEY SHARE` lock conflicts only with changes of key columns, and the storage reports none.
+  private void compareKeys(
+      List<byte[]> keys, List<Integer> changed, List<@Nullable Current> current) {
+    List<byte @Nullable []> read = transaction.peek(Lists.map(changed, keys::get));
+    for (int i = 0; i < changed.size(); i++) {
+      byte[] before = read.get(i);
+      Current now = current.get(changed.get(i));
+      if (before != null
+          && now != null
+          && !layout.changesKey(keysOf(now.key, before), keysOf(now.key, now.value), 0)) {
+        current.set(changed.get(i), new Current(now.key, now.value, true));
+      } else if (before != null && !readCommitted) {
+        throw concurrentUpdate();
+      }
+    }
+  }
+
+  private Batch keysOf(byte[] key, byte[] value) {
+    return decoder.columns(
+        layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
+  }
+
+  /// Locks a row where it has gone to; returns null if it is skipped, or was deleted since.
+  ///
+  /// @throws SqlError 40001 if it cannot be told from another row that has had one of its keys
+  private @Nullable Current follow(Move first) {
+    Move move = first;
+    for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {
+      if (move.to().length == 0) {
+        throw new SqlError(
+            SqlState.SERIALIZATION_FAILURE,
+            "tuple to be locked was already moved to another partition due to concurrent update");
+      }
+      List<byte[]> key = List.of(move.to());
+      LockedRows taken = transaction.lock(key, lock.strength(), lock.policy(), true);
+      if (taken.skipped()[0]) {
+        return null;
+      }
+      byte[] value = taken.values().getFirst();
+      Move next = MovedRows.sinceSnapshot(transaction, layout.table(), key).getFirst();
+      boolean sameTransaction = next != null && next.transaction() == move.transaction();
+      if (next != null && (sameTransaction ? next.follows(move) : value == null)) {
+        move = next;
+      } else if (value == null) {
+        return null;
+      } else if (sameTransaction || (next == null && transaction.peek(key).getFirst() == null)) {
+        return new Current(move.to(), value, false);
+      } else {
+        break;
+      }
+    }
+    throw concurrentUpdate();
+  }
+
+  private Locked compared(Batch rows, List<@Nullable Current> current) {
+    int[] places =
+        IntStream.range(0, rows.size()).filter(row -> current.get(row) != null).toArray();
+    List<Batch> parts = new ArrayList<>();
+    List<Current> present = current.stream().filter(Objects::nonNull).toList();
+    List<Current> compared = Lists.filter(present, row -> !row.asRead);
+    Batch left = places.length == rows.size() ? rows : rows.select(places, places.length);
+    Batch now =
+        decoder.decoded(
+            layout.rows(),
+            new Page(Lists.map(compared, Current::key), Lists.map(compared, Current::value), lock));
+    BitSet changed = new BitSet();
+    int[] slots = new int[places.length];
+    for (int row = 0, slot = 0; row < places.length; row++) {
+      if (!present.get(row).asRead) {
+        slots[row] = slot++;
+        changed.set(row, differs(left, row, now, slots[row]));
+      }
+    }
+    if (changed.isEmpty()) {
+      return new Locked(left, places, changed);
+    }
+    BitSet changedKept = new BitSet();
+    int count = 0;
+    for (int row = 0; row < places.length; row++) {
+      boolean own = detached && changed.get(row) && transaction.hasWritten(present.get(row).key);
+      if (!own) {
+        parts.add(
+            changed.get(row)
+                ? now.between(slots[row], slots[row] + 1)
+                : left.between(row, row + 1));
+        changedKept.set(count, changed.get(row));
+        places[count++] = places[row];
+      }
+    }
+    return new Locked(Batches.concat(parts, outputs), Arrays.copyOf(places, count), changedKept);
+  }
+
+  private boolean differs(Batch before, int row, Batch now, int slot) {
+    return Lists.any(
+        needed,
+        column ->
+            !Objects.equals(
+                before.columns().get(column).get(row), now.columns().get(column).get(slot)));
+  }
+
+  static SqlError concurrentUpdate() {
+    return new SqlError(
+            SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent update")
+        .withHint("The transaction might succeed if retried.");
+  }
+}

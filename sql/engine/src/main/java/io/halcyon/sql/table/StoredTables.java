@@ -1,0 +1,579 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.JoinAccess;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.EntryLayout.KeyPart;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.statistics.Selectivity;
+import io.halcyon.sql.statistics.TableProfile;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.EntrySource.Manner;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the tables of one transaction. Owned by the session's thread.
+///
+/// A relation with one column more than its table has is the table as statements see it that change
+/// rows: the last column is the row's value as it is stored.
+public final class StoredTables implements Tables {
+  private static final Position NOWHERE = new Position(0);
+  private static final double ROW_FETCH_COST = 3;
+
+  /// For fewer rows shards are not asked to evaluate anything, unless they have to be searched for.
+  private static final int SHARD_ROWS_MIN = 5_000;
+
+  /// What a row costs that a shard evaluates, of one that comes to the router in a page.
+  static final double SHARD_ROW_COST = 1.0 / 16;
+
+  private static final double START_COST = 10;
+  private static final double SHARD_COST = 20;
+
+  /// So many more rows are read at first where some may not meet the conditions, or be locked.
+  private static final int SPARE_ROWS = 24;
+
+  private final StorageTransaction transaction;
+  private final LongFunction<TableLayout> layouts;
+  private final PartitionRouter router;
+  private final KnownStatistics statistics;
+
+  private final Consumer<LockStrength> mayLock;
+  private final ChangeLocks locks = new ChangeLocks();
+  private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
+  private boolean onlyReads;
+  private BooleanSupplier shardsJoin = () -> false;
+
+  /// @param layouts the layout of a table by its id, in the version that the transaction uses
+  /// @param mayLock is asked before a query locks rows, and may refuse by an `SqlError`
+  public StoredTables(
+      StorageTransaction transaction,
+      LongFunction<TableLayout> layouts,
+      PartitionRouter router,
+      KnownStatistics statistics,
+      Consumer<LockStrength> mayLock) {
+    this.router = router;
+    this.mayLock = mayLock;
+    this.transaction = transaction;
+    this.layouts = layouts;
+    this.statistics = statistics;
+  }
+
+  public ChangeLocks locks() {
+    return locks;
+  }
+
+  public PartitionRouter router() {
+    return router;
+  }
+
+  /// Sets whether the transaction is known to write nothing.
+  public void onlyReads(boolean only) {
+    onlyReads = only;
+  }
+
+  @Override
+  public boolean readsFreely() {
+    return onlyReads;
+  }
+
+  /// Says how to find out whether all nodes run fragments with joins.
+  public void joinAtShardsIf(BooleanSupplier supported) {
+    shardsJoin = supported;
+  }
+
+  @Override
+  public boolean joinsAtShards() {
+    return shardsJoin.getAsBoolean();
+  }
+
+  @Override
+  public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
+    return new JoinFragments(transaction, layouts, context).open(access);
+  }
+
+  /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left
+  /// out, so nothing need depend on the search; else those who share a queue would all lose to each
+  /// other.
+  ///
+  /// @param snapshots begins one that shows a table as this transaction would see it now; returns
+  ///   null if the transaction is to search itself
+  public void searchAside(LongFunction<@Nullable StorageTransaction> snapshots) {
+    aside = snapshots;
+  }
+
+  @Override
+  public TableProfile profile(RelationDescriptor relation) {
+    return new TableProfile(
+        layouts.apply(relation.id()).table(), statistics.of(relation.id()), statistics);
+  }
+
+  @Override
+  public List<AccessPath> paths(TableAccess access) {
+    TableLayout layout = layouts.apply(access.relation().id());
+    List<Comparison> comparisons = Comparison.among(access.conditions());
+    Set<Integer> needed = needed(access);
+    Selectivity selectivity = profile(access.relation()).selectivity();
+    double matching = selectivity.rows() * selectivity.ofConditions(access.conditions());
+    List<AccessPath> paths = new ArrayList<>();
+    for (IndexLayout index : layout.indexes()) {
+      TermScan scan = TermScan.of(index, access.conditions());
+      if (scan != null
+          && index.index().isPublic()
+          && !layout.rows().hasOutdatedKeys()
+          && covers(index, access.conditions())) {
+        IndexMatch keys = match(layout.indexes().getFirst(), comparisons);
+        double read = Math.max(1, entries(keys, selectivity) * TermScan.SHARE);
+        matching = Math.min(matching, read);
+        paths.add(path(scan, keys, new Amount(read, Math.max(1, matching), false, true), access));
+      }
+    }
+    for (IndexLayout index : layout.indexes()) {
+      if ((layout.rows().hasOutdatedKeys() && !index.index().primary())
+          || index.index().inverted()
+          || !(index.index().isPublic() || index.index().primary())
+          || !covers(index, access.conditions())) {
+        continue;
+      }
+      IndexMatch match = match(index, comparisons);
+      boolean holds = holds(index.entries(), needed);
+      double read = entries(match, selectivity);
+      double rows = Math.min(read, Math.max(1, matching));
+      boolean guessed = !match.unique() && Lists.any(match.bounds(), selectivity::guesses);
+      add(paths, index, match, new Amount(read, rows, holds, guessed), access);
+      if (index.index().primary() && match.unique() && !paths.getLast().apart()) {
+        break; // one row by its key: no other index does better
+      }
+    }
+    paths.sort(Comparator.comparingDouble(AccessPath::cost));
+    return layout.table().partitioned()
+        ? new PartitionedScan(this, layout, access).paths(paths)
+        : paths;
+  }
+
+  /// What one way of reading comes to.
+  ///
+  /// @param read how many entries are read
+  /// @param rows how many rows are returned
+  /// @param holds whether the entries have all that is needed
+  /// @param guessed whether no statistics say how many are read
+  private record Amount(double read, double rows, boolean holds, boolean guessed) {}
+
+  private static void add(
+      List<AccessPath> paths,
+      IndexLayout index,
+      IndexMatch match,
+      Amount amount,
+      TableAccess access) {
+    boolean holds = amount.holds();
+    double cost =
+        START_COST + (match.oneShard() ? 0 : SHARD_COST) + amount.read() * entryCost(holds);
+    boolean shardsHelp = holds && access.lock() == null && !match.unique();
+    double atShards = shardsHelp ? Math.max(0, amount.read() - EntrySource.LONG_ROWS) : 0;
+    double inAnyOrder = cost - atShards * (1 - SHARD_ROW_COST);
+    String name;
+    if (index.index().primary() && match.unbounded()) {
+      name = "Seq Scan";
+    } else {
+      name =
+          (holds && !index.index().primary() ? "Index Only Scan" : "Index Scan")
+              + " using "
+              + index.index().name();
+    }
+    int number = index.index().number();
+    boolean apart = Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
+    for (boolean reverse : new boolean[] {false, true}) {
+      List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
+      if (!reverse || !ordering.isEmpty()) {
+        // Against the order of keys is a little dearer, so that it is not chosen without need.
+        paths.add(
+            new AccessPath(
+                name,
+                number,
+                reverse,
+                amount.rows(),
+                reverse ? cost * 1.01 : cost,
+                reverse ? cost * 1.01 : inAnyOrder,
+                amount.guessed(),
+                ordering,
+                apart,
+                match.oneShard(),
+                match.unique(),
+                Long.MAX_VALUE));
+      }
+    }
+  }
+
+  /// @param keys what bounds the primary key
+  private static AccessPath path(
+      TermScan scan, IndexMatch keys, Amount amount, TableAccess access) {
+    // The lists are read first, and then the rows.
+    double cost =
+        2 * START_COST + (keys.oneShard() ? 0 : SHARD_COST) + amount.read() * entryCost(false);
+    return new AccessPath(
+        "Inverted Index Scan using " + scan.index().index().name(),
+        scan.index().index().number(),
+        false,
+        amount.rows(),
+        cost,
+        cost,
+        true,
+        ordering(keys.layout(), access.relation(), false),
+        false,
+        keys.oneShard(),
+        false,
+        Long.MAX_VALUE);
+  }
+
+  /// @param holds whether an entry has all that is needed of its row
+  static double entryCost(boolean holds) {
+    return holds ? 1 : 1 + ROW_FETCH_COST;
+  }
+
+  /// Returns how many entries are read.
+  private static double entries(IndexMatch match, Selectivity selectivity) {
+    double all = selectivity.rows();
+    if (match.unique()) {
+      double points = 1;
+      for (Comparison point : match.equal()) {
+        points *= point.kind() == Comparison.Kind.IN ? Selectivity.length(point) : 1;
+      }
+      return Math.min(points, all);
+    }
+    return Math.max(1, all * selectivity.of(match.bounds()));
+  }
+
+  static IndexMatch match(IndexLayout index, List<Comparison> comparisons) {
+    List<BoundExpression> expressions = Lists.map(index.expressions(), Comparison::subject);
+    return IndexMatch.of(index.entries(), expressions, comparisons);
+  }
+
+  /// Returns whether an index has all rows that meet conditions.
+  static boolean covers(IndexLayout index, List<BoundExpression> conditions) {
+    BoundExpression predicate = index.predicate();
+    if (predicate == null) {
+      return true;
+    }
+    Set<Object> known = new HashSet<>();
+    conditions.forEach(condition -> known.add(Comparison.meaning(condition)));
+    List<BoundExpression> wanted =
+        predicate instanceof BoundExpression.And(_, var operands) ? operands : List.of(predicate);
+    return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
+  }
+
+  /// Returns the columns that are returned, or that conditions look at.
+  static Set<Integer> needed(TableAccess access) {
+    Set<Integer> needed = new HashSet<>(access.columns());
+    access.conditions().forEach(condition -> BoundTrees.addColumns(condition, needed));
+    return needed;
+  }
+
+  /// Returns whether entries of an index have all of some columns.
+  static boolean holds(EntryLayout entries, Set<Integer> needed) {
+    if (entries.index().primary()) {
+      return true;
+    }
+    int width = entries.table().columns().size();
+    return !Lists.any(needed, ordinal -> ordinal >= width || !entries.holds(ordinal));
+  }
+
+  private static List<SortKey> ordering(
+      EntryLayout entries, RelationDescriptor relation, boolean reverse) {
+    List<SortKey> ordering = new ArrayList<>();
+    for (KeyPart part : entries.order()) {
+      if (part.ordinal() < 0 || part.type().hasOutdatedKeys()) {
+        break;
+      }
+      RelationDescriptor.Column column = relation.columns().get(part.ordinal());
+      ordering.add(
+          new SortKey(
+              BoundExpression.Relabel.collatingLike(
+                  part.type(),
+                  new BoundExpression.Column(
+                      NOWHERE,
+                      column.type(),
+                      column.modifier(),
+                      0,
+                      part.ordinal(),
+                      relation.name(),
+                      column.name())),
+              part.order().descending() != reverse,
+              (column.notNull() ? part.order().descending() : part.order().nullsFirst())
+                  != reverse));
+    }
+    return ordering;
+  }
+
+  @Override
+  public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
+    TableLayout layout = layouts.apply(access.relation().id());
+    List<BoundExpression> bounding =
+        new ArrayList<>(
+            match(ordered(layout, path), Comparison.among(access.conditions()))
+                .among(access.conditions()));
+    TermScan scan = TermScan.of(layout.indexNumbered(path.index()), access.conditions());
+    if (scan != null) {
+      scan.conditions().stream()
+          .map(TermCondition::condition)
+          .filter(each -> !bounding.contains(each))
+          .forEach(bounding::add);
+    }
+    return bounding;
+  }
+
+  /// Returns the index whose entries a path comes to in the end.
+  private static IndexLayout ordered(TableLayout layout, AccessPath path) {
+    IndexLayout index = layout.indexNumbered(path.index());
+    return index.index().inverted() ? layout.indexes().getFirst() : index;
+  }
+
+  @Override
+  public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {
+    return open(access, path, ShardWork.NONE, context);
+  }
+
+  @Override
+  public BatchSource openWhile(
+      TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
+    BatchSource rows = open(access, path, context);
+    return rows instanceof RowSource paged ? paged.onlyWhile(goesOn) : rows;
+  }
+
+  /// Reads a sample that the shards draw.
+  ///
+  /// @param access its only condition is `random() < fraction`
+  public BatchSource openSampled(TableAccess access, AccessPath path, EvaluationContext context) {
+    return open(access, path, ShardWork.SAMPLE, context);
+  }
+
+  /// Hands out all rows of a table.
+  public void forEach(int table, EvaluationContext context, Consumer<Batch> taker) {
+    TableLayout layout = layouts.apply(table);
+    RowSource.forEach(transaction, layout, List.of(layout.rows().all()), context, taker);
+  }
+
+  @Override
+  public BatchSource openGrouped(
+      TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {
+    return open(access, path, new ShardWork(groups, null), context);
+  }
+
+  @Override
+  public BatchSource openRanked(
+      TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
+    return open(access, path, new ShardWork(null, ranking), context);
+  }
+
+  @Override
+  public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+    NearestNeighbours search =
+        NearestNeighbours.of(layouts.apply(access.relation().id()), access, ranking);
+    return search == null ? null : search.path(profile(access.relation()).selectivity().rows());
+  }
+
+  @Override
+  public boolean takes(RowLock lock) {
+    return locks.defers(lock);
+  }
+
+  @Override
+  public boolean locksOnRead(TableAccess access) {
+    RowLock lock = Objects.requireNonNull(access.lock());
+    if (lock.namedOnly()) {
+      return true;
+    }
+    IndexLayout rows = layouts.apply(access.relation().id()).indexes().getFirst();
+    IndexMatch match = match(rows, Comparison.among(access.conditions()));
+    boolean several = Lists.any(match.equal(), each -> each.kind() == Comparison.Kind.IN);
+    return locks.locksOnRead(lock)
+        && match.unique()
+        && (!several || access.rowsMax() == Long.MAX_VALUE);
+  }
+
+  @Override
+  public RowLocker locker(TableAccess access, EvaluationContext context) {
+    TableLayout layout = layouts.apply(access.relation().id());
+    if (layout.table().partitioned()) {
+      return new PartitionedRowLocker(this, transaction, layout.table(), access, context);
+    }
+    return new StoredRowLocker(
+        transaction,
+        layout,
+        access.locking(locks.ofFound(access.lock())),
+        locks.readCommitted(),
+        context);
+  }
+
+  /// Returns a source of rows that locks them as an access says.
+  RowSource locking(
+      EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
+    TableAccess taken = access.locking(locks.ofFound(access.lock()));
+    RowSource rows =
+        new RowSource(
+            transaction, layouts.apply(access.relation().id()), index, entries, taken, context);
+    return taken.lock() == null ? rows : rows.lockedBy(locker(access, context));
+  }
+
+  BatchSource open(TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
+    RowLock asked = access.lock();
+    if (asked != null && !asked.namedOnly()) {
+      mayLock.accept(asked.strength());
+    }
+    if (access.rowsMax() == 0) {
+      return BatchSource.of(new Batch(0, List.of()));
+    }
+    TableLayout layout = layouts.apply(access.relation().id());
+    if (layout.table().partitioned()) {
+      return new PartitionedScan(this, layout, access).open(path, work, context);
+    }
+    Ranking ranking = work.ranking();
+    if (ranking != null && layout.indexNumbered(path.index()).index().vector() != null) {
+      return new VectorScan(
+          transaction,
+          layout,
+          Objects.requireNonNull(NearestNeighbours.of(layout.vectorIndex(path.index()), ranking)),
+          access,
+          context,
+          () -> open(access, paths(access).getFirst().inAnyOrder(), work, context));
+    }
+    IndexLayout index = ordered(layout, path);
+    IndexMatch match = match(index, Comparison.among(access.conditions()));
+    KeysetBound keyset = KeysetBound.of(match, access.conditions());
+    KeyRanges keys = KeyRanges.of(match, keyset, context);
+    List<KeyRange> ranges = keys.ranges();
+    // Else some of the rows that are read are not wanted.
+    boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
+    boolean bounded =
+        exact
+            || (access.rowsMax() < Long.MAX_VALUE
+                && keys.exact()
+                && match.among(access.conditions()).size()
+                        + (keyset != null && keyset.whole() ? 1 : 0)
+                    == access.conditions().size());
+    long wanted = access.rowsMax();
+    long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
+    int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
+    boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
+    boolean inAnyOrder = path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
+    TermScan scan =
+        named ? null : TermScan.of(layout.indexNumbered(path.index()), access.conditions());
+    Function<StorageTransaction, EntrySource> byTerms =
+        scan == null
+            ? null
+            : scan.rows(ranges, rowsMax, patience(scan, access, inAnyOrder), context);
+    boolean deferred = asked != null && asked.deferred();
+    // Some of the candidates may be skipped.
+    Manner manner =
+        new Manner(path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
+    boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
+    if (asked != null && deferred) {
+      // A key-share lock does not stand for a read of its row.
+      boolean skips = asked.policy() == LockWait.SKIP && asked.strength() != LockStrength.KEY_SHARE;
+      StorageTransaction apart = skips ? aside.apply(layout.table().id()) : null;
+      StorageTransaction searching = apart == null ? transaction : apart;
+      EntrySource entries =
+          byTerms == null
+              ? new EntrySource(searching, inOrder, manner, null)
+              : byTerms.apply(searching);
+      RowSource found =
+          new RowSource(searching, layout, index.entries(), entries, access.locking(null), context)
+              .sieved(match);
+      if (atShards && wanted == Long.MAX_VALUE) {
+        found = found.withShards(ShardWork.NONE);
+      }
+      return apart == null ? found : found.onClose(apart::rollback);
+    }
+    RowLock onRead =
+        index.index().primary() && match.unique() && byTerms == null
+            ? locks.ofPoints(asked, ranges.size())
+            : null;
+    if (onRead != null && !exact) {
+      // The rows are few, and a plan alone must not read them.
+      return BatchSource.ofAll(() -> {
+        EntrySource met =
+            new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
+        return Gathered.from(
+            locking(index.entries(), met, access, context), Long.MAX_VALUE, context.room());
+      });
+    }
+
+    EntrySource entries =
+        byTerms == null
+            ? new EntrySource(transaction, inOrder, manner, onRead)
+            : byTerms.apply(transaction);
+    RowSource rows = locking(index.entries(), entries, access, context).sieved(match);
+    return atShards ? rows.withShards(work) : rows;
+  }
+
+  /// Returns those of some named rows that meet the conditions in the snapshot, and so are to be
+  /// locked. Only the others count as read: a lock may yet move the snapshot up to a later version.
+  private List<KeyRange> meeting(
+      TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
+    EntrySource entries = new EntrySource(transaction, points, Manner.ALL, null).peeking();
+    List<Integer> key = Lists.map(layout.rows().parts(), KeyPart::ordinal);
+    TableAccess search =
+        new TableAccess(access.relation(), key, access.conditions(), Long.MAX_VALUE, null);
+    Set<Bytes> met = new HashSet<>();
+    try (RowSource rows =
+        new RowSource(transaction, layout, layout.rows(), entries, search, context)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        List<Vector> wide =
+            new ArrayList<>(Batches.nulls(access.relation().outputs(), batch.size()).columns());
+        for (int i = 0; i < key.size(); i++) {
+          wide.set(key.get(i), batch.columns().get(i));
+        }
+        layout
+            .primaryKeys(new Batch(batch.size(), wide))
+            .forEach(found -> met.add(new Bytes(found)));
+      }
+    }
+    List<KeyRange> others = Lists.filter(points, point -> !met.contains(new Bytes(point.start())));
+    EntrySource unmet = new EntrySource(transaction, others, Manner.ALL, null);
+    while (unmet.next() != null) {
+      context.room().requireGoing();
+    }
+    return Lists.filter(points, point -> met.contains(new Bytes(point.start())));
+  }
+
+  /// Who writes never goes through all rows instead: it would lose to any other writer for that.
+  private double patience(TermScan scan, TableAccess access, boolean inAnyOrder) {
+    TableStatistics known = statistics.of(access.relation().id());
+    return known == null || !onlyReads
+        ? Double.POSITIVE_INFINITY
+        : scan.patience((double) known.rows(), inAnyOrder);
+  }
+}

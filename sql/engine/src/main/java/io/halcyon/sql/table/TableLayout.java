@@ -1,0 +1,398 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.RowCodec;
+import io.halcyon.sql.encoding.RowKeyMapping;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.BytesText;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One version of a table, made ready for reading and writing: how its entries are stored, and what
+/// its expressions mean. Thread-safe.
+public final class TableLayout {
+  private final TableDescriptor table;
+  private final List<IndexLayout> indexes;
+  private final List<@Nullable BoundExpression> defaults;
+  private final List<BoundExpression> checks;
+  private final List<BoundExpression> partitionKey;
+  private final Set<Integer> loose;
+  // by the numbers of the indexes that were read
+  private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
+  private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
+  private final List<Integer> keyColumns;
+  private final boolean callsFunctions;
+  private final boolean formatsBySettings;
+  // of columns of domains, by where they are
+  private final Map<Integer, List<BoundExpression>> domains;
+  // by the triggers' ids
+  private final Map<Integer, BoundExpression> triggerConditions;
+
+  /// An index, with its expressions over the table's columns.
+  ///
+  /// @param expressions of its parts
+  /// @param predicate which rows it has; null for all
+  record IndexLayout(
+      EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
+    IndexDescriptor index() {
+      return entries.index();
+    }
+
+    /// Returns all its parts as expressions, columns too.
+    List<BoundExpression> subjects() {
+      Iterator<BoundExpression> computed = expressions.iterator();
+      TableDescriptor table = entries.table();
+      List<BoundExpression> all = new ArrayList<>();
+      for (IndexDescriptor.Part part : index().parts()) {
+        ColumnDescriptor column = part.column() == 0 ? null : table.columnById(part.column());
+        all.add(
+            column == null
+                ? computed.next()
+                : new BoundExpression.Column(
+                    new Position(0),
+                    column.sqlType(),
+                    column.modifier(),
+                    0,
+                    table.ordinal(column.id()),
+                    "",
+                    ""));
+      }
+      return all;
+    }
+  }
+
+  private TableLayout(
+      TableDescriptor table,
+      List<IndexLayout> indexes,
+      List<@Nullable BoundExpression> defaults,
+      List<BoundExpression> checks,
+      Map<Integer, List<BoundExpression>> domains,
+      Map<Integer, BoundExpression> triggerConditions,
+      List<BoundExpression> partitionKey) {
+    this.partitionKey = partitionKey;
+    this.triggerConditions = triggerConditions;
+    this.domains = domains;
+    this.table = table;
+    this.indexes = indexes;
+    this.defaults = defaults;
+    this.checks = checks;
+    this.loose = NamedRow.looseColumns(this);
+    this.keyColumns =
+        indexes.stream()
+            .filter(each ->
+                each.index().unique() && each.predicate() == null && each.expressions().isEmpty())
+            .flatMap(each -> each.index().parts().stream())
+            .map(part -> table.ordinal(part.column()))
+            .distinct()
+            .toList();
+    this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
+    this.formatsBySettings = Lists.any(invariants(), TableLayout::formatsBytes);
+  }
+
+  /// Index entries and stored values must not depend on the writer's `bytea_output`.
+  private static boolean formatsBytes(BoundExpression expression) {
+    boolean formats =
+        expression instanceof BoundExpression.TextConversion
+            || (expression instanceof BoundExpression.Call call
+                && !call.function().arguments().contains(Types.BYTEA));
+    return BoundTrees.anyChild(
+        expression, child -> (formats && child.type().equals(Types.BYTEA)) || formatsBytes(child));
+  }
+
+  /// Returns whether any of its {@link #invariants} calls a user's function.
+  public boolean callsFunctions() {
+    return callsFunctions;
+  }
+
+  /// Returns the context in which its {@link #invariants} are evaluated for a statement.
+  EvaluationContext ofInvariants(EvaluationContext statement) {
+    if (callsFunctions) {
+      return statement.in(statement.session().services().sealed(table));
+    }
+    return formatsBySettings
+            && "escape".equals(statement.session().services().setting(BytesText.SETTING))
+        ? statement.in(statement.session().with(SessionServices.NONE))
+        : statement;
+  }
+
+  /// Returns the ordinals of the columns of those unique indexes that a foreign key can refer to.
+  List<Integer> keyColumns() {
+    return keyColumns;
+  }
+
+  /// Returns whether one of the {@link #keyColumns} differs between two versions of a row.
+  boolean changesKey(Batch before, Batch after, int row) {
+    return ForeignKeys.changed(table, before, after, row, keyColumns);
+  }
+
+  /// Returns the keys under which rows are stored; only their primary key's columns are looked at.
+  List<byte[]> primaryKeys(Batch batch) {
+    List<byte[]> keys = new ArrayList<>(batch.size());
+    for (int row = 0; row < batch.size(); row++) {
+      keys.add(key(rows(), batch, row));
+    }
+    return keys;
+  }
+
+  /// Returns a row's key in an index without expressions.
+  byte[] key(EntryLayout index, Batch batch, int row) {
+    @Nullable Object[] values = new @Nullable Object[table.columns().size()];
+    for (EntryLayout.KeyPart part : index.order()) {
+      values[part.ordinal()] = batch.columns().get(part.ordinal()).get(row);
+    }
+    return index.key(values, new @Nullable Object[0]);
+  }
+
+  /// See {@link NamedRow#looseColumns}.
+  Set<Integer> loose() {
+    return loose;
+  }
+
+  /// @param expressions binds the expressions of the table's columns
+  public static TableLayout of(
+      TableDescriptor table, RowExpressions expressions, SessionContext session) {
+    @Nullable Object[] missing = new @Nullable Object[table.columns().size()];
+    List<@Nullable BoundExpression> defaults = new ArrayList<>();
+    for (int i = 0; i < missing.length; i++) {
+      ColumnDescriptor column = table.columns().get(i);
+      String text = column.missing();
+      missing[i] =
+          text == null
+              ? null
+              : TextFormats.read(column.sqlType(), column.modifier(), text, session);
+      defaults.add(defaultOf(column, expressions));
+    }
+    RowCodec codec = new RowCodec(table, missing);
+    List<IndexLayout> indexes = new ArrayList<>();
+    for (IndexDescriptor index : table.indexes()) {
+      List<BoundExpression> parts = new ArrayList<>();
+      for (IndexDescriptor.Part part : index.parts()) {
+        String text = part.expression();
+        if (text != null) {
+          parts.add(expressions.bind(parse(text)));
+        }
+      }
+      String predicate = index.predicate();
+      indexes.add(
+          new IndexLayout(
+              new EntryLayout(table, index, codec),
+              List.copyOf(parts),
+              predicate == null ? null : expressions.condition(parse(predicate))));
+    }
+    List<BoundExpression> checks =
+        table.checks().stream()
+            .map(check -> expressions.condition(parse(check.condition())))
+            .toList();
+    Map<Integer, List<BoundExpression>> domains = new HashMap<>();
+    for (int i = 0; i < missing.length; i++) {
+      SqlType type = table.columns().get(i).sqlType();
+      if (type.domain() != null) {
+        domains.put(i, expressions.conditions(type));
+      }
+    }
+    Map<Integer, BoundExpression> conditions = new HashMap<>();
+    for (TriggerDescriptor trigger : table.triggers()) {
+      String text = trigger.condition();
+      if (text != null) {
+        conditions.put(
+            trigger.id(), expressions.ofTriggers(table.relation("")).condition(parse(text)));
+      }
+    }
+    return new TableLayout(
+        table,
+        List.copyOf(indexes),
+        defaults,
+        checks,
+        Map.copyOf(domains),
+        Map.copyOf(conditions),
+        bindPartitionKey(table, expressions));
+  }
+
+  private static List<BoundExpression> bindPartitionKey(
+      TableDescriptor table, RowExpressions expressions) {
+    return table.partitionKey() == null
+        ? List.of()
+        : Lists.map(
+            table.partitionKey().parts(),
+            part ->
+                expressions.bind(
+                    parse(
+                        part.expression() == null
+                            ? QuotedName.of(table.columnById(part.column()).name())
+                            : part.expression())));
+  }
+
+  /// Returns the parts of its partition key; none unless it is partitioned.
+  List<BoundExpression> partitionKey() {
+    return partitionKey;
+  }
+
+  /// Returns a trigger's `WHEN`, over the old row and the new one; null if it has none.
+  public @Nullable BoundExpression conditionOf(TriggerDescriptor trigger) {
+    return triggerConditions.get(trigger.id());
+  }
+
+  /// Returns all expressions that stored rows and entries are to agree with.
+  public List<BoundExpression> invariants() {
+    List<BoundExpression> all = new ArrayList<>(checks);
+    all.addAll(invariantsBesideChecks());
+    return all;
+  }
+
+  List<BoundExpression> invariantsBesideChecks() {
+    List<BoundExpression> all = new ArrayList<>();
+    domains.values().forEach(all::addAll);
+    all.addAll(partitionKey);
+    for (IndexLayout index : indexes) {
+      all.addAll(index.expressions());
+      Stream.ofNullable(index.predicate()).forEach(all::add);
+    }
+    for (int i = 0; i < defaults.size(); i++) {
+      if (table.columns().get(i).generated() == ColumnDescriptor.Generated.STORED) {
+        Stream.ofNullable(defaults.get(i)).forEach(all::add);
+      }
+    }
+    return all;
+  }
+
+  private static @Nullable BoundExpression defaultOf(
+      ColumnDescriptor column, RowExpressions expressions) {
+    String text = column.defaultOrDomains();
+    return text == null
+        ? null
+        : expressions.assigned(parse(text), column.name(), column.sqlType(), column.modifier());
+  }
+
+  /// Parses an expression that the catalog keeps as text.
+  static Expression parse(String text) {
+    return new Parser(ParserConfig.DEFAULT).expression(text);
+  }
+
+  public TableDescriptor table() {
+    return table;
+  }
+
+  /// Returns the keys of all its rows.
+  public KeyRange range() {
+    return rows().all();
+  }
+
+  /// Returns the {@link RowKeyMapping} of an ordered secondary index.
+  byte[] rowKeyMapping(EntryLayout index) {
+    return rowKeyMappings.computeIfAbsent(
+        index.index().number(), _ -> RowKeyMapping.encode(index, rows()));
+  }
+
+  VectorIndex vectorIndex(int number) {
+    return vectorIndexes.computeIfAbsent(number, _ -> new VectorIndex(indexNumbered(number)));
+  }
+
+  /// Returns the layout of rows.
+  EntryLayout rows() {
+    return indexes.getFirst().entries();
+  }
+
+  /// Returns all indexes, the primary one first.
+  List<IndexLayout> indexes() {
+    return indexes;
+  }
+
+  IndexLayout indexNumbered(int number) {
+    for (IndexLayout index : indexes) {
+      if (index.index().number() == number) {
+        return index;
+      }
+    }
+    throw new IllegalArgumentException("no index " + number + " of table " + table.name());
+  }
+
+  /// Returns whether an index is known to have all rows that meet a condition; null is none.
+  public boolean hasAllRows(int index, @Nullable BoundExpression condition) {
+    List<BoundExpression> conditions =
+        switch (condition) {
+          case null -> List.of();
+          case BoundExpression.And(_, var operands) -> operands;
+          default -> List.of(condition);
+        };
+    return StoredTables.covers(indexNumbered(index), conditions);
+  }
+
+  /// Returns whether the keys of an index are made of just some columns and expressions, in any
+  /// order.
+  public boolean isOn(int index, List<BoundExpression> elements) {
+    IndexLayout layout = indexNumbered(index);
+    Set<Object> parts = new HashSet<>();
+    for (EntryLayout.KeyPart part : layout.entries().parts()) {
+      Object name =
+          part.ordinal() < 0 ? named(layout.expressions().get(part.expression())) : part.ordinal();
+      if (Lists.any(
+          elements,
+          each ->
+              each.type().collation() != null
+                  && each.type().collation().explicit()
+                  && named(each).equals(name)
+                  && !each.type().collatesLike(part.type()))) {
+        return false;
+      }
+      parts.add(name);
+    }
+    return parts.equals(elements.stream().map(TableLayout::named).collect(Collectors.toSet()));
+  }
+
+  /// Returns a column's ordinal, or an expression as it is however it was written.
+  private static Object named(BoundExpression element) {
+    if (element instanceof BoundExpression.Relabel relabel && relabel.changesCollation()) {
+      return named(relabel.operand());
+    }
+    return element instanceof BoundExpression.Column column
+        ? column.index()
+        : Comparison.subject(element);
+  }
+
+  /// Returns what each column is given where nothing else is, converted to its type; null for NULL.
+  /// For a generated column, over the table's columns.
+  public List<@Nullable BoundExpression> defaults() {
+    return defaults;
+  }
+
+  /// Returns the columns that are of domains, by their places, with the conditions of these.
+  Map<Integer, List<BoundExpression>> domains() {
+    return domains;
+  }
+
+  /// Returns the conditions of the table's checks, in their order.
+  List<BoundExpression> checks() {
+    return checks;
+  }
+}

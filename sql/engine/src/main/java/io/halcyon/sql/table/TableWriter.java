@@ -1,0 +1,511 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor.State;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BooleanVector;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.DenseVector;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Writes rows of one table in one statement: checks them, and keeps every index in step. Foreign
+/// keys are {@link ForeignKeys}' business. Batches are as wide as the table, or, for rows as they
+/// were, one column wider: their stored values. Owned by the session's thread.
+final class TableWriter {
+  private final EntryWrites writes;
+  private final @Nullable DisplacedEntries displaced;
+  private final TableLayout layout;
+  private final String schema;
+  private final EvaluationContext context;
+  private final EvaluationContext ofKeys;
+  private final RowConditions conditions;
+  private final List<Entries> indexes = new ArrayList<>();
+  private final List<TermEntries> inverted = new ArrayList<>();
+  private final Map<VectorIndex, Centroids> centroids = new HashMap<>();
+
+  /// An index with at most one entry for each row, compiled.
+  private record Entries(
+      EntryLayout layout,
+      List<CompiledExpression> expressions,
+      @Nullable CompiledExpression predicate) {
+    boolean removesOnly() {
+      return layout.index().state() == State.DELETE_ONLY;
+    }
+  }
+
+  /// The entries of an index for the rows of a batch: null where a row has none.
+  private record Keys(Entries entries, List<byte @Nullable []> keys) {}
+
+  /// A writer for which no constraint waits.
+  TableWriter(EntryWrites writes, TableLayout layout, String schema, EvaluationContext context) {
+    this(writes, null, layout, schema, context);
+  }
+
+  TableWriter(
+      EntryWrites writes,
+      @Nullable DisplacedEntries displaced,
+      TableLayout layout,
+      String schema,
+      EvaluationContext context) {
+    this.displaced = displaced;
+    this.writes = writes;
+    this.layout = layout;
+    this.schema = schema;
+    this.context = context;
+    this.ofKeys = layout.ofInvariants(context);
+    int width = layout.table().columns().size();
+    this.conditions = RowConditions.all(layout, schema, context);
+    for (IndexLayout index : layout.indexes()) {
+      boolean vector = index.index().vector() != null;
+      if (index.index().inverted() && !vector) {
+        inverted.add(new TermEntries(index, ofKeys));
+        continue;
+      }
+      BoundExpression predicate = index.predicate();
+      indexes.add(
+          new Entries(
+              index.entries(),
+              Lists.map(
+                  vector ? index.subjects() : index.expressions(),
+                  each -> CompiledExpression.of(each, width)),
+              predicate == null ? null : CompiledExpression.of(predicate, width)));
+    }
+  }
+
+  TableLayout layout() {
+    return layout;
+  }
+
+  /// Inserts rows.
+  ///
+  /// @throws SqlError if a row may not be there; some of the rows may have been buffered then
+  void insert(Batch rows) {
+    check(rows);
+    List<Keys> keys = keys(rows, false);
+    claim(keys, rows, null);
+    put(keys, rows);
+    inverted.forEach(index -> index.insert(rows, writes));
+  }
+
+  private void put(List<Keys> keys, Batch rows) {
+    for (Keys ofIndex : keys) {
+      for (int row = 0; row < rows.size(); row++) {
+        byte[] key = ofIndex.keys().get(row);
+        if (key != null) {
+          EntryLayout index = ofIndex.entries().layout();
+          index
+              .apart()
+              .write(
+                  key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
+        }
+      }
+    }
+  }
+
+  /// Makes the entries of one index for rows that are there.
+  ///
+  /// @throws SqlError if the index is unique and two rows may not both be there
+  void fill(int index, Batch rows) {
+    fill(List.of(index), Set.of(), rows);
+  }
+
+  /// Makes the entries of some indexes, and checks nothing else.
+  ///
+  /// @param distinct those of them in which no two rows can have the same key
+  /// @throws SqlError if one is unique and two rows may not both be there
+  void fill(List<Integer> filled, Set<Integer> distinct, Batch rows) {
+    for (int number : filled) {
+      TermEntries terms = inverted(number);
+      if (terms != null) {
+        terms.insert(rows, writes);
+        continue;
+      }
+      Keys ofIndex = keys(entries(number), rows);
+      IndexDescriptor index = ofIndex.entries().layout().index();
+      try {
+        if (!distinct.contains(index.number())) {
+          requireAbsent(List.of(ofIndex), rows, null);
+        }
+      } catch (SqlError e) {
+        throw e.sqlState().equals(SqlState.UNIQUE_VIOLATION) ? notUnique(index.name(), e) : e;
+      }
+      put(List.of(ofIndex), rows);
+    }
+  }
+
+  /// Inserts the rows of a table that has become another one; they meet its conditions.
+  ///
+  /// @throws SqlError if two of them may not both be there
+  void rewrite(Batch rows) {
+    fill(layout.table().indexes().stream().map(IndexDescriptor::number).toList(), Set.of(), rows);
+  }
+
+  private static SqlError notUnique(String index, SqlError duplicate) {
+    String detail = duplicate.detail();
+    SqlError error =
+        new SqlError(
+            SqlState.UNIQUE_VIOLATION, "could not create unique index \"%s\"".formatted(index));
+    if (duplicate.subject() != null) {
+      error = error.about(duplicate.subject());
+    }
+    return detail == null
+        ? error
+        : error.withDetail(detail.replace("already exists.", "is duplicated."));
+  }
+
+  /// Replaces rows.
+  ///
+  /// @param before the rows as they are, with their stored values
+  /// @param checked is run when the new rows are known to be valid, before anything is written
+  void update(Batch before, Batch after, Runnable checked) {
+    check(after);
+    checked.run();
+    List<Keys> old = keys(before, true);
+    List<Keys> now = keys(after, false);
+    now.replaceAll(each -> staying(each, after, old));
+    for (Keys ofIndex : old) {
+      removeMoved(ofIndex, find(now, ofIndex.entries()), before);
+    }
+    claim(now, after, old);
+    for (Keys ofIndex : now) {
+      put(ofIndex, find(old, ofIndex.entries()), before, after);
+    }
+    inverted.forEach(index -> index.update(before, after, writes));
+  }
+
+  private static @Nullable Keys find(List<Keys> among, Entries entries) {
+    for (Keys keys : among) {
+      if (keys.entries().layout().index().number() == entries.layout().index().number()) {
+        return keys;
+      }
+    }
+    return null;
+  }
+
+  private void removeMoved(Keys old, @Nullable Keys now, Batch before) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int row = 0; row < old.keys().size(); row++) {
+      byte[] key = old.keys().get(row);
+      if (key != null && (now == null || !Arrays.equals(key, now.keys().get(row)))) {
+        remove(old.entries(), key, before, row);
+        keys.add(key);
+      }
+    }
+    IndexDescriptor index = old.entries().layout().index();
+    if (index.unique() && !index.primary()) {
+      writes.givingUp(keys);
+    }
+  }
+
+  private void put(Keys now, @Nullable Keys old, Batch before, Batch after) {
+    boolean primary = now.entries().layout().index().primary();
+    for (int row = 0; row < after.size(); row++) {
+      byte[] key = now.keys().get(row);
+      if (key == null) {
+        continue;
+      }
+      EntryLayout index = now.entries().layout();
+      byte[] stored = primary ? stored(before, row) : null;
+      byte[] value = index.value(after.row(row), stored, writes.rowVersion());
+      boolean same = old != null && Arrays.equals(key, old.keys().get(row));
+      if (primary) {
+        index
+            .apart()
+            .write(
+                key,
+                value,
+                same ? stored : null,
+                same && !layout.changesKey(before, after, row),
+                writes);
+      } else if (!same && index.index().unique()) {
+        // Another row may be after the same new key.
+        writes.put(key, value);
+      } else if (!same || !Arrays.equals(value, index.value(before.row(row), null))) {
+        writes.derive(key, value);
+      }
+    }
+  }
+
+  /// Removes rows.
+  ///
+  /// @param rows with their stored values
+  void delete(Batch rows) {
+    for (Keys ofIndex : keys(rows, true)) {
+      removeMoved(ofIndex, null, rows);
+    }
+    inverted.forEach(index -> index.delete(rows, writes));
+  }
+
+  static byte[] stored(Batch rows, int row) {
+    return ((Bytes) Objects.requireNonNull(rows.columns().getLast().get(row))).array();
+  }
+
+  private void remove(Entries index, byte[] key, Batch rows, int row) {
+    if (index.layout().index().primary()) {
+      index.layout().apart().remove(key, stored(rows, row), writes);
+    } else {
+      writes.derive(key, null);
+    }
+  }
+
+  /// Hands out the keys of all entries that rows have in one index, each with its row's place.
+  void forEachKey(int index, Batch rows, ObjIntConsumer<byte[]> taker) {
+    TermEntries terms = inverted(index);
+    if (terms != null) {
+      terms.forEachKey(rows, taker);
+      return;
+    }
+    List<byte @Nullable []> keys = keys(index, rows);
+    for (int row = 0; row < rows.size(); row++) {
+      byte[] key = keys.get(row);
+      if (key != null) {
+        taker.accept(key, row);
+      }
+    }
+  }
+
+  private @Nullable TermEntries inverted(int index) {
+    return inverted.stream()
+        .filter(each -> each.layout().index().number() == index)
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Returns the keys of one ordered index for rows; null where a row has no entry.
+  List<byte @Nullable []> keys(int index, Batch rows) {
+    return keys(entries(index), rows).keys();
+  }
+
+  /// A key with a NULL ends in the primary key: it is taken if that is, which is no conflict here.
+  List<byte @Nullable []> uniqueKeys(int index, Batch rows) {
+    Entries entries = entries(index);
+    IndexDescriptor described = entries.layout().index();
+    List<byte @Nullable []> keys = keys(entries, rows).keys();
+    if (!described.primary() && !described.nullsNotDistinct()) {
+      for (int row = 0; row < rows.size(); row++) {
+        if (keys.get(row) != null && Arrays.asList(values(entries, rows, row)).contains(null)) {
+          keys.set(row, null);
+        }
+      }
+    }
+    return keys;
+  }
+
+  private Entries entries(int index) {
+    for (Entries entries : indexes) {
+      if (entries.layout().index().number() == index) {
+        return entries;
+      }
+    }
+    throw new IllegalArgumentException("no index " + index);
+  }
+
+  private List<Keys> keys(Batch rows, boolean removing) {
+    List<Keys> keys = new ArrayList<>(indexes.size());
+    for (Entries entries : indexes) {
+      if (displaced != null && mayWait(entries)) {
+        // New keys are found when old ones have been given up.
+        keys.add(
+            new Keys(
+                entries,
+                removing
+                    ? displaced.located(places(entries, rows))
+                    : Arrays.asList(new byte[rows.size()][])));
+      } else if (removing || !entries.removesOnly()) {
+        keys.add(keys(entries, rows));
+      }
+    }
+    return keys;
+  }
+
+  private boolean mayWait(Entries entries) {
+    IndexDescriptor index = entries.layout().index();
+    return displaced != null && index.unique() && index.deferrable();
+  }
+
+  private static List<EntryLayout.Places> places(Entries entries, Batch rows) {
+    return IntStream.range(0, rows.size())
+        .mapToObj(row -> entries.layout().places(rows.row(row)))
+        .toList();
+  }
+
+  /// Of a deferrable index only those keys are known at first that stay.
+  private Keys staying(Keys now, Batch rows, List<Keys> old) {
+    Keys before = mayWait(now.entries()) ? find(old, now.entries()) : null;
+    return before == null
+        ? now
+        : new Keys(
+            now.entries(), DisplacedEntries.staying(places(now.entries(), rows), before.keys()));
+  }
+
+  /// Requires that rows may have their keys, and finds the missing ones of deferrable indexes.
+  private void claim(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
+    requireAbsent(Lists.filter(keys, each -> !mayWait(each.entries())), rows, old);
+    for (Keys each : keys) {
+      Entries entries = each.entries();
+      if (displaced != null && mayWait(entries)) {
+        displaced.place(
+            entries.layout(),
+            places(entries, rows),
+            each.keys(),
+            row -> values(entries, rows, row),
+            values -> duplicate(entries.layout(), values));
+      }
+    }
+  }
+
+  private Keys keys(Entries entries, Batch rows) {
+    Batch columns = narrowed(rows);
+    BooleanVector has =
+        entries.predicate() == null
+            ? null
+            : (BooleanVector) entries.predicate().evaluate(columns, ofKeys);
+    List<Vector> values =
+        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, ofKeys));
+    boolean vector = entries.layout().index().vector() != null;
+    List<byte @Nullable []> keys = new ArrayList<>(rows.size());
+    for (int row = 0; row < rows.size(); row++) {
+      if (has != null && !Boolean.TRUE.equals(has.get(row))) {
+        keys.add(null);
+        continue;
+      }
+      @Nullable Object[] expressions = new @Nullable Object[values.size()];
+      for (int i = 0; i < expressions.length; i++) {
+        expressions[i] = values.get(i).get(row);
+      }
+      keys.add(
+          vector
+              ? vectorKey(entries.layout(), rows.row(row), expressions[0])
+              : entries.layout().key(rows.row(row), expressions));
+    }
+    return new Keys(entries, keys);
+  }
+
+  /// Returns null for NULL, which a vector index leaves out.
+  private byte @Nullable [] vectorKey(
+      EntryLayout entries, @Nullable Object[] row, @Nullable Object value) {
+    if (value == null) {
+      return null;
+    }
+    VectorIndex index = layout.vectorIndex(entries.index().number());
+    long list =
+        centroids
+            .computeIfAbsent(index, _ -> index.centroids(writes::peek))
+            .listOf(index.point((DenseVector) value));
+    return entries.key(row, new @Nullable Object[] {list});
+  }
+
+  /// Returns the table's own columns.
+  private Batch narrowed(Batch rows) {
+    return narrowed(layout.table(), rows);
+  }
+
+  /// Returns rows without what follows the columns of their table.
+  static Batch narrowed(TableDescriptor table, Batch rows) {
+    int width = table.columns().size();
+    return rows.columns().size() == width
+        ? rows
+        : new Batch(rows.size(), rows.columns().subList(0, width));
+  }
+
+  /// @param old keys that the rows have had; null if they are new
+  private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
+    List<EntryWrites.Wanted> wanted = new ArrayList<>();
+    for (Keys ofIndex : keys) {
+      EntryLayout entries = ofIndex.entries().layout();
+      if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
+        continue;
+      }
+      Keys before = old == null ? null : find(old, ofIndex.entries());
+      Set<Bytes> seen = new HashSet<>();
+      for (int row = 0; row < rows.size(); row++) {
+        byte[] key = ofIndex.keys().get(row);
+        if (key == null) {
+          continue;
+        }
+        int index = row;
+        if (!seen.add(new Bytes(key))) {
+          throw duplicate(ofIndex.entries(), rows, index);
+        }
+        if (before == null || !Arrays.equals(key, before.keys().get(row))) {
+          wanted.add(new EntryWrites.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
+        }
+      }
+    }
+    if (wanted.isEmpty() || writes.presumeVacant(wanted)) {
+      return;
+    }
+    SqlError taken = Presumed.firstTaken(wanted, writes::get);
+    if (taken != null) {
+      throw taken;
+    }
+  }
+
+  /// Returns whether keys are those of a table without a primary key: random UUIDs, and so free.
+  private boolean isDrawn(EntryLayout entries) {
+    return entries.index().primary()
+        && layout.table().columns().get(entries.parts().getFirst().ordinal()).hidden();
+  }
+
+  private SqlError duplicate(Entries entries, Batch rows, int row) {
+    return duplicate(entries.layout(), values(entries, rows, row)).inRow(row);
+  }
+
+  /// Returns what a row's key is made of.
+  private @Nullable Object[] values(Entries entries, Batch rows, int row) {
+    Batch one = narrowed(rows).between(row, row + 1);
+    List<EntryLayout.KeyPart> parts = entries.layout().parts();
+    @Nullable Object[] values = new @Nullable Object[parts.size()];
+    for (int i = 0; i < values.length; i++) {
+      EntryLayout.KeyPart part = parts.get(i);
+      values[i] =
+          part.ordinal() >= 0
+              ? one.columns().get(part.ordinal()).get(0)
+              : entries.expressions().get(part.expression()).evaluate(one, ofKeys).get(0);
+    }
+    return values;
+  }
+
+  private SqlError duplicate(EntryLayout of, @Nullable Object[] values) {
+    String name = of.index().name();
+    List<String> names = KeyText.names(layout.table(), of.index());
+    List<Integer> order = Lists.map(of.index().written(), of.index().parts()::indexOf);
+    List<SqlType> types = Lists.map(order, i -> of.parts().get(i).type());
+    @Nullable Object[] shown = new @Nullable Object[order.size()];
+    for (int i = 0; i < shown.length; i++) {
+      shown[i] = values[order.get(i)];
+    }
+    return new SqlError(
+            SqlState.UNIQUE_VIOLATION,
+            "duplicate key value violates unique constraint \"%s\"".formatted(name))
+        .about(new SqlError.Subject(schema, layout.table().name(), null, null, name))
+        .withDetail("Key " + KeyText.of(names, types, shown, context) + " already exists.");
+  }
+
+  /// Requires that rows have values where they must, and meet the table's conditions.
+  void check(Batch rows) {
+    conditions.require(rows);
+  }
+}

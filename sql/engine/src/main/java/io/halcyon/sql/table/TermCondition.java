@@ -1,0 +1,216 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.text.Trigrams;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.TsQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A condition that an inverted index serves: something of the row, and what is fixed while the
+/// table is read.
+///
+/// @param part which of the index's it is about
+record TermCondition(
+    BoundExpression condition,
+    int part,
+    OperatorClass operators,
+    Kind kind,
+    BoundExpression value) {
+  /// What the part must have to do with the value.
+  enum Kind {
+    CONTAINS,
+    IS_CONTAINED,
+    OVERLAPS,
+    HAS_ELEMENT,
+    HAS_KEY,
+    HAS_ANY_KEY,
+    HAS_ALL_KEYS,
+    MATCHES,
+    EQUALS,
+    IS_SIMILAR,
+    ANSWERS
+  }
+
+  /// By the operator's function, with the part to its left.
+  private static final Map<String, Kind> KINDS =
+      Map.ofEntries(
+          Map.entry("jsonb_contains", Kind.CONTAINS),
+          Map.entry("arraycontains", Kind.CONTAINS),
+          Map.entry("arraycontained", Kind.IS_CONTAINED),
+          Map.entry("arrayoverlap", Kind.OVERLAPS),
+          Map.entry("jsonb_exists", Kind.HAS_KEY),
+          Map.entry("jsonb_exists_any", Kind.HAS_ANY_KEY),
+          Map.entry("jsonb_exists_all", Kind.HAS_ALL_KEYS),
+          Map.entry("textlike", Kind.MATCHES),
+          Map.entry("texticlike", Kind.MATCHES),
+          Map.entry("ts_match_vq", Kind.ANSWERS),
+          Map.entry("similarity_op", Kind.IS_SIMILAR));
+
+  /// With the part to its right.
+  private static final Map<String, Kind> SWAPPED =
+      Map.of(
+          "jsonb_contained", Kind.CONTAINS,
+          "arraycontained", Kind.CONTAINS,
+          "arraycontains", Kind.IS_CONTAINED,
+          "arrayoverlap", Kind.OVERLAPS,
+          "ts_match_qv", Kind.ANSWERS,
+          "similarity_op", Kind.IS_SIMILAR);
+
+  /// Returns those of some conditions that an index serves.
+  static List<TermCondition> among(List<BoundExpression> conditions, IndexLayout index) {
+    List<BoundExpression> subjects = index.subjects();
+    List<TermCondition> found = new ArrayList<>();
+    for (BoundExpression condition : conditions) {
+      for (int part = 0; part < subjects.size(); part++) {
+        OperatorClass operators = Objects.requireNonNull(index.index().parts().get(part).terms());
+        Asked asked = Asked.of(condition, Comparison.subject(subjects.get(part)));
+        if (asked != null && serves(operators, asked.kind())) {
+          TermCondition served =
+              new TermCondition(condition, part, operators, asked.kind(), asked.value());
+          if (served.mayNarrow()) {
+            found.add(served);
+            break;
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  /// What a condition asks of a part.
+  private record Asked(Kind kind, BoundExpression value) {
+    static @Nullable Asked of(BoundExpression condition, BoundExpression subject) {
+      Comparison comparison = Comparison.of(condition);
+      if (comparison != null && comparison.kind() == Comparison.Kind.EQUAL) {
+        return IndexMatch.comparable(subject.type(), comparison.valueType())
+            ? of(
+                Kind.EQUALS,
+                comparison.subject(),
+                Objects.requireNonNull(comparison.value()),
+                subject)
+            : null;
+      }
+      if (condition instanceof BoundExpression.QuantifiedArray any) {
+        boolean alike =
+            !any.all()
+                && Operators.isEquality(any.function().id())
+                && subject.type().isArray()
+                && IndexMatch.comparable(Types.elementOf(subject.type()), any.left().type());
+        return alike ? of(Kind.HAS_ELEMENT, any.array(), any.left(), subject) : null;
+      }
+      if (!(condition instanceof BoundExpression.Call call) || call.arguments().size() != 2) {
+        return null;
+      }
+      String function = call.function().implementation();
+      BoundExpression left = call.arguments().getFirst();
+      BoundExpression right = call.arguments().getLast();
+      Asked asked = of(KINDS.get(function), left, right, subject);
+      return asked == null ? of(SWAPPED.get(function), right, left, subject) : asked;
+    }
+
+    private static @Nullable Asked of(
+        @Nullable Kind kind,
+        BoundExpression ofRow,
+        BoundExpression value,
+        BoundExpression subject) {
+      return kind != null
+              && !value.type().isNondeterministic()
+              && Comparison.isFixed(value)
+              && isSame(Comparison.subject(ofRow), subject)
+          ? new Asked(kind, value)
+          : null;
+    }
+
+    private static boolean isSame(BoundExpression one, BoundExpression other) {
+      if (one instanceof BoundExpression.Column column
+          && other instanceof BoundExpression.Column own) {
+        return column.levelsUp() == 0 && column.index() == own.index();
+      }
+      return one.equals(other);
+    }
+  }
+
+  private static boolean serves(OperatorClass operators, Kind kind) {
+    return switch (kind) {
+      case CONTAINS, IS_CONTAINED, OVERLAPS, HAS_ELEMENT, ANSWERS -> true;
+      case HAS_KEY, HAS_ANY_KEY, HAS_ALL_KEYS -> operators == OperatorClass.JSONB_OPS;
+      case MATCHES, IS_SIMILAR -> operators == OperatorClass.GIN_TRGM_OPS;
+      case EQUALS -> operators == OperatorClass.GIN_TRGM_OPS || operators == OperatorClass.SCALAR;
+    };
+  }
+
+  /// `@> '{}'` and `LIKE '%a%'` ask for no term.
+  private boolean mayNarrow() {
+    return !(value instanceof BoundExpression.Constant constant)
+        || search(constant.value(), () -> 1) != null;
+  }
+
+  /// Returns what all rows have that meet it; null if no terms say that.
+  @Nullable TermSearch search(EvaluationContext context) {
+    return search(
+        CompiledExpression.value(value, context), () -> Trigrams.threshold(context.session()));
+  }
+
+  private @Nullable TermSearch search(@Nullable Object given, DoubleSupplier threshold) {
+    Terms terms = new Terms();
+    if (given == null) {
+      return TermSearch.anyOf(terms);
+    }
+    add(given, terms);
+    return switch (kind) {
+      case ANSWERS -> TermSearch.of((TsQuery) given, part);
+      case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY -> TermSearch.anyOf(terms);
+      // What two texts share is at least that share of what either has.
+      case IS_SIMILAR -> TermSearch.shareOf(terms, threshold.getAsDouble());
+      case CONTAINS, HAS_ELEMENT, HAS_KEY, HAS_ALL_KEYS, MATCHES, EQUALS ->
+          TermSearch.allOf(terms.all());
+    };
+  }
+
+  private void add(Object given, Terms terms) {
+    switch (kind) {
+      case CONTAINS, OVERLAPS, IS_CONTAINED -> {
+        if (given instanceof Json json) {
+          addContained(json, terms);
+        } else {
+          terms.addElements(part, (SqlArray) given);
+        }
+        if (kind == Kind.IS_CONTAINED) {
+          terms.addNoElements(part);
+        }
+      }
+      case HAS_ELEMENT -> terms.addValue(part, value.type(), given);
+      case HAS_KEY -> terms.addKey(part, (String) given);
+      case HAS_ANY_KEY, HAS_ALL_KEYS ->
+          ((SqlArray) given)
+              .list().stream()
+                  .filter(Objects::nonNull)
+                  .forEach(key -> terms.addKey(part, (String) key));
+      case ANSWERS -> {
+        // Its terms are no set, but have a structure.
+      }
+      case MATCHES -> terms.addPattern(part, (String) given);
+      case EQUALS, IS_SIMILAR -> terms.addOfRow(part, operators, value.type(), given);
+    }
+  }
+
+  private void addContained(Json json, Terms terms) {
+    terms.addScalars(part, json);
+    if (terms.all().isEmpty() && operators == OperatorClass.JSONB_OPS) {
+      terms.addKeys(part, json);
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package io.halcyon.sql.table;
+
+import com.dynatrace.hash4j.hashing.HashStream64;
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.encoding.KeyColumns;
+import io.halcyon.sql.text.Trigrams;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.TsVector;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/// A set of terms of an inverted index: those that a row is found by, or those that are searched
+/// for (docs/adr/0073). A term is a hash (XXH3, 64 bits) of what it stands for, and of the part of
+/// the index that it comes from; rows are checked when they have been found. **Terms are stored:
+/// what is hashed must never change.** Owned by one thread.
+final class Terms {
+  /// The only term of a row that would have more than {@link #MAX}; every search looks at those.
+  static final long MANY = 0;
+
+  static final int MAX = 4_096;
+
+  private static final Hasher64 XXH3 = Hashing.xxh3_64();
+
+  // What a term stands for.
+  private static final int VALUE = 1;
+  private static final int NO_ELEMENTS = 2;
+  private static final int TRIGRAM = 3;
+  private static final int KEY = 4;
+  private static final int PATH = 5;
+  private static final int LEXEME = 6;
+  private static final int BEGINNING = 7;
+
+  /// A search for lexemes that begin alike goes by so many characters.
+  private static final int BEGINNING_LENGTH = 3;
+
+  private final NavigableSet<Long> terms = new TreeSet<>();
+
+  /// Returns them in the order of their keys; if they are {@link #tooMany}, some.
+  NavigableSet<Long> all() {
+    return terms;
+  }
+
+  boolean tooMany() {
+    return terms.size() > MAX;
+  }
+
+  private void add(long term) {
+    if (!tooMany()) {
+      terms.add(term == MANY ? 1 : term);
+    }
+  }
+
+  private static HashStream64 hash(int part, int kind) {
+    return XXH3.hashStream().putInt(part).putInt(kind);
+  }
+
+  /// Adds those of a row's value.
+  ///
+  /// @param part its place among the parts of the index
+  void addOfRow(int part, OperatorClass operators, SqlType type, Object value) {
+    switch (operators) {
+      case JSONB_OPS -> {
+        addScalars(part, (Json) value);
+        addKeys(part, (Json) value);
+      }
+      case JSONB_PATH_OPS -> addScalars(part, (Json) value);
+      case ARRAY_OPS -> {
+        addElements(part, (SqlArray) value);
+        if (((SqlArray) value).size() == 0) {
+          addNoElements(part);
+        }
+      }
+      case GIN_TRGM_OPS -> addText(part, (String) value);
+      case TSVECTOR_OPS -> {
+        for (TsVector.Lexeme lexeme : ((TsVector) value).lexemes()) {
+          addLexeme(part, lexeme.text());
+          addBeginning(part, lexeme.text());
+        }
+      }
+      case SCALAR -> addValue(part, type, value);
+    }
+  }
+
+  /// Adds one that is the same for all equal values.
+  void addValue(int part, SqlType type, Object value) {
+    HashStream64 hash = hash(part, VALUE);
+    Object key = value instanceof Numeric ? value : KeyColumns.toKey(type.collated(null), value);
+    // Keys cannot be as long as texts and numbers.
+    add(
+        (switch (key) {
+              case String text -> hash.putString(text);
+              case byte[] bytes -> hash.putByteArray(bytes);
+              case Integer number -> hash.putLong(number);
+              case Long number -> hash.putLong(number);
+              case Numeric number -> hash.putDouble(nearest(number));
+              default ->
+                  hash.putByteArray(
+                      new KeyEncoder()
+                          .append(KeyColumns.keyType(type), key, KeyOrder.ASC_NULLS_LAST)
+                          .toBytes());
+            })
+            .getAsLong());
+  }
+
+  private static double nearest(Numeric number) {
+    return number.isFinite() ? number.decimal().doubleValue() : 0;
+  }
+
+  /// NULL is equal to nothing, and has none.
+  void addElements(int part, SqlArray array) {
+    for (Object element : array.elements()) {
+      if (element != null) {
+        addValue(part, array.elementType(), element);
+      }
+    }
+  }
+
+  void addNoElements(int part) {
+    add(hash(part, NO_ELEMENTS).getAsLong());
+  }
+
+  void addLexeme(int part, String lexeme) {
+    add(hash(part, LEXEME).putString(lexeme).getAsLong());
+  }
+
+  /// Adds none if there are too few characters.
+  void addBeginning(int part, String lexeme) {
+    if (lexeme.length() >= BEGINNING_LENGTH) {
+      add(hash(part, BEGINNING).putString(lexeme.substring(0, BEGINNING_LENGTH)).getAsLong());
+    }
+  }
+
+  void addText(int part, String text) {
+    Trigrams.ofText(text, trigram -> addTrigram(part, trigram));
+  }
+
+  void addPattern(int part, String pattern) {
+    Trigrams.ofPattern(pattern, trigram -> addTrigram(part, trigram));
+  }
+
+  private void addTrigram(int part, long trigram) {
+    add(XXH3.hashLongLongLongToLong(part, TRIGRAM, trigram));
+  }
+
+  /// Adds all that `?` finds in a document.
+  void addKeys(int part, Json json) {
+    switch (json) {
+      case Json.Members(var members) -> members.keySet().forEach(key -> addKey(part, key));
+      case Json.Array(var elements) ->
+          elements.stream()
+              .filter(Json.Text.class::isInstance)
+              .forEach(text -> addKeys(part, text));
+      case Json.Text(String text) -> addKey(part, text);
+      case Json.Null _, Json.Bool _, Json.Numeral _ -> {}
+    }
+  }
+
+  void addKey(int part, String key) {
+    add(hash(part, KEY).putString(key).getAsLong());
+  }
+
+  /// Adds each scalar of a document with the keys that lead to it. Arrays on the way do not count:
+  /// so a document has the terms of all that it contains.
+  void addScalars(int part, Json json) {
+    addBelow(hash(part, PATH).getAsLong(), json);
+  }
+
+  private void addBelow(long path, Json json) {
+    switch (json) {
+      case Json.Members(var members) ->
+          members.forEach(
+              (key, value) -> addBelow(step(path, 'k').putString(key).getAsLong(), value));
+      case Json.Array(var elements) -> elements.forEach(element -> addBelow(path, element));
+      case Json.Text(String text) -> add(step(path, 's').putString(text).getAsLong());
+      case Json.Numeral(Numeric number) ->
+          add(step(path, 'n').putDouble(nearest(number)).getAsLong());
+      case Json.Bool(boolean truth) -> add(step(path, 'b').putBoolean(truth).getAsLong());
+      case Json.Null _ -> add(step(path, '0').getAsLong());
+    }
+  }
+
+  private static HashStream64 step(long path, char kind) {
+    return XXH3.hashStream().putLong(path).putChar(kind);
+  }
+}

@@ -1,0 +1,127 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.value.DenseVector;
+import io.halcyon.sql.value.VectorDistance;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of one vector index (docs/internals/vector-indexes.md).
+///
+/// An entry is `list | primary key`. The centroids are under `-1 | piece`: piece 0 holds `number of
+/// further pieces (4 B) | trainedOn (8 B)`, and the others hold vectors.
+///
+/// Invariant: centroids are written only to a new draft, before its first entry, and never change.
+/// So once found they can be cached. Thread-safe.
+final class VectorIndex {
+  private static final long CENTROIDS = -1;
+  private static final int PIECE_BYTES = 256 << 10;
+
+  private final IndexLayout layout;
+  private volatile @Nullable Centroids cached;
+
+  VectorIndex(IndexLayout layout) {
+    this.layout = layout;
+  }
+
+  IndexLayout layout() {
+    return layout;
+  }
+
+  VectorIndexOptions options() {
+    return Objects.requireNonNull(layout.index().vector());
+  }
+
+  VectorDistance distance() {
+    OperatorClass operators = Objects.requireNonNull(layout.index().parts().getFirst().terms());
+    return Objects.requireNonNull(operators.distance());
+  }
+
+  /// Returns a vector as it is clustered: for the cosine distance only its direction counts.
+  DenseVector point(DenseVector vector) {
+    return distance() == VectorDistance.COSINE ? vector.normalized() : vector;
+  }
+
+  /// Returns the numbers of all lists in the order in which a search reads them.
+  int[] probeOrder(Centroids centroids, DenseVector query) {
+    return centroids.ranked(
+        point(query), distance() == VectorDistance.COSINE ? VectorDistance.L2 : distance());
+  }
+
+  KeyRange list(int number) {
+    return new KeyRange(prefix(number).toBytes(), prefix(number + 1L).toBytes(), null);
+  }
+
+  /// Returns the range of all entries, without the centroids.
+  KeyRange allLists() {
+    return new KeyRange(prefix(0).toBytes(), layout.entries().all().end(), null);
+  }
+
+  private KeyEncoder prefix(long list) {
+    return layout.entries().prefix().appendInt8(list, KeyOrder.ASC_NULLS_LAST);
+  }
+
+  private byte[] pieceKey(int piece) {
+    return prefix(CENTROIDS)
+        .appendInt4(piece, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+
+  /// @param reader returns the values of keys in a snapshot that has the index
+  Centroids centroids(Function<List<byte[]>, List<byte @Nullable []>> reader) {
+    Centroids known = cached;
+    if (known != null) {
+      return known;
+    }
+    byte[] head =
+        StorageNumbers.isDraft(layout.entries().storage())
+            ? reader.apply(List.of(pieceKey(0))).getFirst()
+            : null;
+    if (head == null) {
+      return Centroids.UNTRAINED;
+    }
+    ByteBuffer header = ByteBuffer.wrap(head);
+    int pieces = header.getInt();
+    List<DenseVector> centres = new ArrayList<>();
+    for (int piece = 1; piece <= pieces; piece++) {
+      byte[] stored = reader.apply(List.of(pieceKey(piece))).getFirst();
+      if (stored == null) {
+        throw ValueCodec.corrupted("vector index \"%s\"".formatted(layout.index().name()));
+      }
+      for (ByteBuffer in = ByteBuffer.wrap(stored); in.hasRemaining(); ) {
+        centres.add(DenseVector.read(in));
+      }
+    }
+    known = new Centroids(centres, header.getLong());
+    cached = known;
+    return known;
+  }
+
+  void store(Centroids centroids, KeyLoad load) {
+    int pieces = 0;
+    ByteSink piece = new ByteSink();
+    for (int list = 0; list < centroids.centres().size(); list++) {
+      piece.bytes(centroids.centres().get(list).toBytes());
+      if (piece.length() >= PIECE_BYTES || list == centroids.lists() - 1) {
+        load.put(pieceKey(++pieces), piece.toBytes());
+        piece.reset();
+      }
+    }
+    ByteBuffer header = ByteBuffer.allocate(Integer.BYTES + Long.BYTES);
+    load.put(pieceKey(0), header.putInt(pieces).putLong(centroids.trainedOn()).array());
+  }
+}

@@ -1,0 +1,182 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.VectorSettings;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Sources;
+import io.halcyon.sql.fragment.RankedPage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.DenseVector;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the approximately nearest rows by a vector index (docs/internals/vector-indexes.md).
+///
+/// Each round takes the nearest entries of the nearest lists as candidates and checks the
+/// predicates on their rows. If too few pass, the next round takes more of both, and in the end an
+/// exact scan answers. So the result is short only if the table has no more matching rows.
+///
+/// Owned by one thread.
+final class VectorScan implements BatchSource {
+  private static final int CANDIDATE_GROWTH = 4;
+  private static final int PROBE_GROWTH = 3;
+
+  private final StorageTransaction transaction;
+  private final TableLayout table;
+  private final NearestNeighbours search;
+  private final VectorIndex index;
+  private final TableAccess access;
+  private final EvaluationContext context;
+  private final Supplier<BatchSource> exact;
+  private @Nullable BatchSource result;
+
+  /// @param exact opens the same access without the index
+  VectorScan(
+      StorageTransaction transaction,
+      TableLayout table,
+      NearestNeighbours search,
+      TableAccess access,
+      EvaluationContext context,
+      Supplier<BatchSource> exact) {
+    this.transaction = transaction;
+    this.table = table;
+    this.search = search;
+    this.index = search.index();
+    this.access = access;
+    this.context = context;
+    this.exact = exact;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (result == null) {
+      List<Batch> rows =
+          CompiledExpression.value(search.query(), context) instanceof DenseVector query
+              ? nearest(query)
+              : null;
+      result = rows == null ? exact.get() : BatchSource.ofAll(() -> rows);
+    }
+    return result.next();
+  }
+
+  /// Returns at least as many rows as are wanted, or null.
+  private @Nullable List<Batch> nearest(DenseVector query) {
+    SessionContext session = context.session();
+    Ranking wanted = search.around(query);
+    int[] lists = index.probeOrder(index.centroids(transaction::peek), query);
+    boolean hnsw = index.options().method() == VectorIndexOptions.Method.HNSW;
+    int probes =
+        Math.min(lists.length, hnsw ? hnswProbes(lists.length) : VectorSettings.PROBES.in(session));
+    int probesMax =
+        hnsw
+            ? lists.length
+            : Math.clamp(VectorSettings.MAX_PROBES.in(session), probes, lists.length);
+    int countMax =
+        hnsw
+            ? Math.clamp(VectorSettings.MAX_SCAN_TUPLES.in(session), wanted.count(), Batch.ROWS)
+            : Batch.ROWS;
+    int count =
+        Math.min(countMax, wanted.count() * (access.conditions().isEmpty() ? 1 : CANDIDATE_GROWTH));
+    while (true) {
+      List<KeyRange> ranges =
+          Arrays.stream(lists, 0, probes).sorted().mapToObj(index::list).toList();
+      Batch candidates = candidates(ranges, new Ranking(wanted.keys(), count));
+      List<Batch> rows = candidates.size() < wanted.count() ? List.of() : matching(candidates);
+      if (rows.stream().mapToInt(Batch::size).sum() >= wanted.count()) {
+        return rows;
+      }
+      boolean listsExhausted = candidates.size() < count;
+      if (listsExhausted ? probes == probesMax : count == countMax) {
+        return null;
+      }
+      probes = Math.min(probesMax, probes * PROBE_GROWTH);
+      count = listsExhausted ? count : Math.min(countMax, count * CANDIDATE_GROWTH);
+    }
+  }
+
+  /// The square root of the lists by default. As with a graph, a greater `m` or `ef_search` gives
+  /// more recall for more work, and `ef_search` is at least the limit.
+  private int hnswProbes(int lists) {
+    double breadth =
+        Math.max(VectorSettings.EF_SEARCH.in(context.session()), search.ranking().count());
+    double degree = index.options().valueOf(VectorIndexOptions.M);
+    return (int)
+        Math.ceil(
+            Math.sqrt(lists)
+                * breadth
+                / VectorSettings.EF_SEARCH.usual()
+                * degree
+                / VectorIndexOptions.M.usual());
+  }
+
+  /// Returns the first entries of some lists, as wide as the relation.
+  private Batch candidates(List<KeyRange> lists, Ranking ranking) {
+    EntryLayout entries = index.layout().entries();
+    List<OutputColumn> columns = access.relation().outputs();
+    List<Integer> held =
+        IntStream.range(0, table.table().columns().size()).filter(entries::holds).boxed().toList();
+    TableAccess all = new TableAccess(access.relation(), held, List.of(), Long.MAX_VALUE, null);
+    ShardWork work = new ShardWork(null, ranking);
+    RankedPage first =
+        new RankedPage(ranking, Lists.map(columns, OutputColumn::type), columns.size(), context);
+    byte[] end = lists.getLast().toBefore();
+    BatchSource source;
+    if (Arrays.equals(transaction.knownToShardsUpTo(lists.getFirst().start(), end), end)) {
+      ShardRows shards = ShardRows.of(transaction, entries, all, work, context);
+      shards.begin(lists);
+      source = shards;
+    } else {
+      // Only ordinary reads see the transaction's own writes.
+      source =
+          Sources.widened(
+              new RowSource(transaction, table, entries, read(lists), all, context)
+                  .withShards(work),
+              held,
+              columns);
+    }
+    try (source) {
+      for (Batch rows = source.next(); rows != null; rows = source.next()) {
+        first.add(rows, rows);
+      }
+    }
+    return first.rows();
+  }
+
+  /// Returns the wanted columns of the candidates that meet the predicates.
+  private List<Batch> matching(Batch candidates) {
+    if (access.conditions().isEmpty()
+        && StoredTables.holds(index.layout().entries(), StoredTables.needed(access))) {
+      return List.of(
+          new Batch(candidates.size(), Lists.map(access.columns(), candidates.columns()::get)));
+    }
+    EntrySource rows = read(KeyRange.points(table.primaryKeys(candidates)));
+    return Gathered.from(
+        new RowSource(transaction, table, table.rows(), rows, access, context),
+        search.ranking().count(),
+        context.room());
+  }
+
+  private EntrySource read(List<KeyRange> ranges) {
+    return new EntrySource(transaction, ranges, EntrySource.Manner.ALL, null);
+  }
+
+  @Override
+  public void close() {
+    if (result != null) {
+      result.close();
+    }
+  }
+}

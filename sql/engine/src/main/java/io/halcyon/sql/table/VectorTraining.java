@@ -1,0 +1,149 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BooleanVector;
+import io.halcyon.sql.value.DenseVector;
+import io.halcyon.sql.value.Vector;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The centroids for the vector indexes that a backfill is about to build. Any centroids give a
+/// correct index, so the sample need not come from one snapshot. Immutable.
+public final class VectorTraining {
+  /// So few vectors are searched exactly.
+  public static final int UNTRAINED_VECTORS_MAX = 5_000;
+
+  /// An index is trained again when it has grown by this factor.
+  private static final int GROWTH = 3;
+
+  private static final int ROWS_PER_SNAPSHOT = 50_000;
+
+  /// The sample may take this fraction of the heap.
+  private static final int HEAP_PART = 8;
+
+  private final Map<Integer, Centroids> byIndex;
+
+  private VectorTraining(Map<Integer, Centroids> byIndex) {
+    this.byIndex = Map.copyOf(byIndex);
+  }
+
+  /// Reads the table once for each vector index that some work builds.
+  ///
+  /// @param workers makes a worker for that work, if one is needed
+  /// @param bytesMax what may be kept in memory
+  /// @param working called often; may throw
+  public static VectorTraining of(
+      RowWork work, Supplier<RowWorker> workers, Storage storage, long bytesMax, Runnable working) {
+    Map<Integer, Centroids> byIndex = new HashMap<>();
+    RowWork.Rewrite rewrite = work.rewrite();
+    // Computing such rows twice would repeat side effects, as those of nextval().
+    boolean repeatable = rewrite == null || rewrite.repeatable();
+    for (IndexDescriptor index : work.after().indexes()) {
+      VectorIndexOptions options = index.vector();
+      if (options != null && repeatable && work.built().contains(index.number())) {
+        VectorSample sample =
+            new VectorSample(Math.min(bytesMax / 2, Runtime.getRuntime().maxMemory() / HEAP_PART));
+        RowWorker worker = workers.get();
+        forEachBatch(
+            worker, storage, sampler(worker, index.number(), sample).andThen(_ -> working.run()));
+        byIndex.put(index.number(), sample.centroids(options, working));
+      }
+    }
+    return new VectorTraining(byIndex);
+  }
+
+  private static Consumer<Batch> sampler(RowWorker worker, int number, VectorSample sample) {
+    VectorIndex index = worker.target().vectorIndex(number);
+    EvaluationContext context = worker.target().ofInvariants(worker.context());
+    int width = worker.target().table().columns().size();
+    BoundExpression condition = index.layout().predicate();
+    CompiledExpression predicate =
+        condition == null ? null : CompiledExpression.of(condition, width);
+    CompiledExpression subject = CompiledExpression.of(index.layout().subjects().getFirst(), width);
+    return read -> {
+      Batch rows = worker.converted(read);
+      BooleanVector has =
+          predicate == null ? null : (BooleanVector) predicate.evaluate(rows, context);
+      Vector values = subject.evaluate(rows, has, context);
+      for (int row = 0; row < rows.size(); row++) {
+        if ((has == null || Boolean.TRUE.equals(has.get(row)))
+            && values.get(row) instanceof DenseVector vector) {
+          sample.add(worker.key(read, row), index.point(vector));
+        }
+      }
+    };
+  }
+
+  private static void forEachBatch(RowWorker worker, Storage storage, Consumer<Batch> taker) {
+    byte[] end = worker.rows().toBefore();
+    for (byte[] next = worker.rows().start(); !Arrays.equals(next, end); ) {
+      KeyRange left = new KeyRange(next, end, null);
+      next =
+          storage.look(snapshot -> {
+            byte[] stop =
+                Objects.requireNonNullElse(worker.stride(snapshot, left, ROWS_PER_SNAPSHOT), end);
+            worker.read(snapshot, List.of(new KeyRange(left.start(), stop, null)), taker);
+            return stop;
+          });
+    }
+  }
+
+  /// Writes the centroids to the drafts of a worker, which must still be empty.
+  ///
+  /// @param notAfter as of {@link Storage#load(LongSupplier)}
+  public void store(RowWorker worker, Storage storage, LongSupplier notAfter) {
+    byIndex.forEach((number, centroids) -> {
+      try (KeyLoad load = storage.load(notAfter)) {
+        worker.target().vectorIndex(number).store(centroids, load);
+        load.finish();
+      }
+    });
+  }
+
+  /// Returns whether a vector index has outgrown its centroids.
+  ///
+  /// @param tableRows an upper bound of its entries, which spares most calls from counting them
+  public static boolean isDue(
+      TableLayout table,
+      int number,
+      long tableRows,
+      StorageTransaction snapshot,
+      EvaluationContext context) {
+    VectorIndex index = table.vectorIndex(number);
+    long limit =
+        Math.max(UNTRAINED_VECTORS_MAX, GROWTH * index.centroids(snapshot::peek).trainedOn());
+    if (tableRows <= limit) {
+      return false;
+    }
+    List<Integer> key = List.of(table.rows().parts().getFirst().ordinal());
+    TableAccess access =
+        new TableAccess(table.table().relation(""), key, List.of(), Long.MAX_VALUE, null);
+    EntrySource entries =
+        new EntrySource(snapshot, List.of(index.allLists()), EntrySource.Manner.ALL, null);
+    long count = 0;
+    try (RowSource rows =
+        new RowSource(snapshot, table, index.layout().entries(), entries, access, context)
+            .withShards(ShardWork.NONE)) {
+      for (Batch batch = rows.next(); batch != null && count <= limit; batch = rows.next()) {
+        count += batch.size();
+      }
+    }
+    return count > limit;
+  }
+}

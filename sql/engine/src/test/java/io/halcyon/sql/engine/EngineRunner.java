@@ -1,0 +1,237 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.notify.NotificationFeed;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.value.Batch;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs statements on an engine over keys in memory, each as a transaction of its own.
+final class EngineRunner {
+  static final SessionContext CONTEXT =
+      new SessionContext(
+          ZoneOffset.UTC,
+          0,
+          0,
+          SessionContext.DateOrder.MDY,
+          1,
+          "test",
+          "halcyon",
+          // As by default: the first is of the user's name, and nobody has made it.
+          List.of("test", "public"),
+          Randomness.seeded(1));
+
+  final InMemoryStorage storage;
+  private final SessionContext context;
+  final StoredEngine engine;
+  final EngineSession session;
+
+  EngineRunner() {
+    this(new InMemoryStorage());
+  }
+
+  /// An engine of its own over what others have stored.
+  EngineRunner(InMemoryStorage storage) {
+    this(storage, CONTEXT);
+  }
+
+  /// An engine over what others have stored, whose statements have this much memory.
+  EngineRunner(InMemoryStorage storage, ProcessMemory memory) {
+    this(
+        storage,
+        CONTEXT,
+        new StoredEngine(
+            storage, EngineConfig.DEFAULT, memory, SystemClock.INSTANCE, NotificationFeed.NONE));
+  }
+
+  private EngineRunner(InMemoryStorage storage, SessionContext context) {
+    this(storage, context, new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE));
+  }
+
+  private EngineRunner(InMemoryStorage storage, SessionContext context, StoredEngine engine) {
+    this.storage = storage;
+    this.context = context;
+    this.engine = engine;
+    this.session = engine.open(databaseId(engine, context.database()));
+  }
+
+  private static int databaseId(StoredEngine engine, String name) {
+    return name.equals(CONTEXT.database())
+        ? DatabaseDescriptor.FIRST_ID
+        : engine.catalog().requireDatabase(name).id();
+  }
+
+  /// Returns another session of the same engine, in which some rules of the optimizer are off.
+  EngineRunner without(String rules) {
+    SessionServices settings =
+        new SessionServices() {
+          @Override
+          public @Nullable String setting(String name) {
+            return name.equals(RuleName.SETTING) ? rules : null;
+          }
+        };
+    return new EngineRunner(storage, context.with(settings), engine);
+  }
+
+  /// Returns another session of the same user, in a database.
+  EngineRunner in(String database) {
+    return new EngineRunner(
+        storage,
+        new SessionContext(
+            ZoneOffset.UTC,
+            0,
+            0,
+            SessionContext.DateOrder.MDY,
+            1,
+            context.user(),
+            database,
+            context.searchPath(),
+            Randomness.seeded(1),
+            context.services()));
+  }
+
+  /// Returns another session over the same data, of a user who has proved who he is.
+  EngineRunner as(String user) {
+    return as(user, Oversight.NONE);
+  }
+
+  /// @param log is told what he does with tables
+  EngineRunner as(String user, Oversight log) {
+    SessionServices proved =
+        new SessionServices() {
+          @Override
+          public boolean authenticated() {
+            return true;
+          }
+
+          @Override
+          public Oversight oversight() {
+            return log;
+          }
+        };
+    return new EngineRunner(
+        storage,
+        new SessionContext(
+            ZoneOffset.UTC,
+            0,
+            0,
+            SessionContext.DateOrder.MDY,
+            1,
+            user,
+            context.database(),
+            List.of("public"),
+            Randomness.seeded(1),
+            proved));
+  }
+
+  /// Returns another session of the same user, in which names are looked up in one schema.
+  EngineRunner searching(String schema) {
+    return new EngineRunner(
+        storage,
+        new SessionContext(
+            ZoneOffset.UTC,
+            0,
+            0,
+            SessionContext.DateOrder.MDY,
+            1,
+            context.user(),
+            context.database(),
+            List.of(schema),
+            Randomness.seeded(1),
+            context.services()));
+  }
+
+  /// Runs a statement as a transaction of its own. Returns the rows, each as its texts with commas
+  /// between.
+  List<String> run(String sql) {
+    return block(sql);
+  }
+
+  /// Runs statements as one transaction, `savepoint` and `rollback to` among them. Returns the rows
+  /// of the last.
+  List<String> block(String... statements) {
+    return block(() -> {}, statements);
+  }
+
+  /// @param meanwhile is run where one of the statements is `meanwhile`
+  List<String> block(Runnable meanwhile, String... statements) {
+    session.begin(TransactionMode.DEFAULT, statements.length == 1);
+    boolean done = false;
+    try {
+      List<String> rows = List.of();
+      for (String sql : statements) {
+        switch (sql) {
+          case "meanwhile" -> meanwhile.run();
+          case "savepoint" -> session.savepoint("s");
+          case "rollback to" -> session.rollbackTo("s");
+          default -> rows = rows(sql);
+        }
+      }
+      session.commit(() -> context);
+      done = true;
+      return rows;
+    } finally {
+      if (!done) {
+        session.rollback();
+      }
+    }
+  }
+
+  /// Runs a query and leaves it open.
+  Rows open(String sql) {
+    session.begin(TransactionMode.DEFAULT, false);
+    Prepared prepared = session.prepare(Parser.parse(sql).getFirst(), List.of(), context);
+    return session.execute(prepared, new @Nullable Object[0], context);
+  }
+
+  /// Cancels the statement under way.
+  void cancel() {
+    session.cancel();
+  }
+
+  /// Ends what {@link #open} began.
+  void rollback() {
+    session.rollback();
+    session.resume();
+  }
+
+  private List<String> rows(String sql) {
+    Prepared prepared = session.prepare(Parser.parse(sql).getFirst(), List.of(), context);
+    List<String> rows = new ArrayList<>();
+    try (Rows result = session.execute(prepared, new @Nullable Object[0], context)) {
+      for (Batch batch = result.next(); batch != null; batch = result.next()) {
+        for (int row = 0; row < batch.size(); row++) {
+          rows.add(text(batch, row, prepared));
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static String text(Batch batch, int row, Prepared prepared) {
+    List<String> cells = new ArrayList<>();
+    for (int i = 0; i < batch.columns().size(); i++) {
+      Object value = batch.columns().get(i).get(row);
+      cells.add(
+          value == null
+              ? "NULL"
+              : TextFormats.write(prepared.columns().get(i).type(), value, CONTEXT));
+    }
+    return String.join(",", cells);
+  }
+}

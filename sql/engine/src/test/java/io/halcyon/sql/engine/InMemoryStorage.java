@@ -1,0 +1,595 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.encoding.EntryColumns;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.RowKeyMapping;
+import io.halcyon.sql.encoding.RowPatch;
+import io.halcyon.sql.fragment.Fragment;
+import io.halcyon.sql.fragment.FragmentRun;
+import io.halcyon.sql.fragment.LocalEntries;
+import io.halcyon.sql.fragment.MultiRangeFragment;
+import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.KeyWatch;
+import io.halcyon.sql.storage.Savepoints;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.storage.TransactionMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
+/// so that going on is tested too.
+final class InMemoryStorage implements Storage {
+  /// The level of compatibility that it works at.
+  int level = Integer.MAX_VALUE;
+
+  private static final int PAGE = 7;
+  private static final int STRIDE = 4_000;
+  private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
+
+  /// Most rows that several ranges have at once.
+  int rangesPage = 10 * PAGE;
+
+  /// Whether shards evaluate parts of statements.
+  boolean evaluates = true;
+
+  /// The sizes in bytes of what shards have returned.
+  final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
+
+  /// How often keys were asked for.
+  final AtomicInteger requests = new AtomicInteger();
+
+  /// The same by thread: statistics are loaded in the background.
+  final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
+
+  /// How many single keys were asked for.
+  final AtomicInteger keysRead = new AtomicInteger();
+
+  /// How many rows of ranges were returned.
+  final AtomicInteger rowsRead = new AtomicInteger();
+
+  /// The keys of the rows that shards would derive from index entries; null to derive none.
+  @Nullable List<byte[]> joinedRows;
+
+  /// Is told each key that a commit is about to store; may throw.
+  volatile Consumer<byte[]> committing = _ -> {};
+
+  /// Is run when a keeper begins; may block.
+  volatile Runnable keeping = () -> {};
+
+  /// How often keepers have locked something exclusively.
+  final AtomicInteger keptExclusively = new AtomicInteger();
+
+  /// Gets a permit whenever one of those has let go.
+  final Semaphore givenBack = new Semaphore(0);
+
+  /// The timestamp of all reads.
+  long now = 1;
+
+  /// Immutable, so that snapshots and savepoints cost nothing.
+  private volatile PSortedMap<byte[], byte[]> committed = NOTHING;
+
+  /// The keys in the order in which they were stored.
+  private final List<byte[]> log = new ArrayList<>();
+
+  /// Returns what is committed now.
+  NavigableMap<byte[], byte[]> committed() {
+    return committed;
+  }
+
+  /// Stores a key behind the back of all transactions.
+  synchronized void store(byte[] key, byte[] value) {
+    committed = committed.plus(key, value);
+    log.add(key);
+  }
+
+  /// Removes a key behind the back of all transactions.
+  synchronized void remove(byte[] key) {
+    committed = committed.minus(key);
+  }
+
+  /// What one thread has read by `get`, `peek` and `scan`, had shards evaluate, and written by
+  /// `put`.
+  static final class Counts {
+    long rowsRead;
+    long rowsEvaluated;
+    long rowsWritten;
+    long bytesWritten;
+  }
+
+  private static final ThreadLocal<Counts> COUNTS = ThreadLocal.withInitial(Counts::new);
+
+  /// Starts counting for the calling thread.
+  Counts count() {
+    COUNTS.remove();
+    return COUNTS.get();
+  }
+
+  private void asked() {
+    requests.incrementAndGet();
+    requestsOf.merge(Thread.currentThread(), 1, Integer::sum);
+  }
+
+  @Override
+  public synchronized StorageTransaction begin(TransactionMode mode) {
+    return new InMemoryTransaction(true);
+  }
+
+  @Override
+  public synchronized StorageTransaction beginQuery() {
+    InMemoryTransaction query = new InMemoryTransaction(true);
+    query.readOnly = true;
+    return query;
+  }
+
+  private void join(
+      StorageTransaction.@Nullable RowHint hint, byte[] key, byte @Nullable [] value) {
+    if (joinedRows != null && hint != null && value != null) {
+      joinedRows.add(new RowKeyMapping(hint.mapping()).rowKey(key, value));
+    }
+  }
+
+  @Override
+  public StorageTransaction beginAt(long timestamp) {
+    return begin(TransactionMode.LOOK);
+  }
+
+  @Override
+  public StorageTransaction keeper(Duration lockTimeout) {
+    keeping.run();
+    return new InMemoryTransaction(false);
+  }
+
+  /// Nobody writes beside a change of the schema.
+  @Override
+  public KeyWatch watch(List<byte[]> prefixes, long after) {
+    return new KeyWatch() {
+      @Override
+      public Round next(long wanted, Runnable waiting) {
+        return new Round(List.of(), wanted);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public synchronized boolean mayHave(byte[] prefix) {
+    return !committed.subMap(prefix, StoredKey.prefixEnd(prefix)).isEmpty();
+  }
+
+  @Override
+  public boolean hasDatabases() {
+    return true;
+  }
+
+  @Override
+  public boolean hasValuesApart() {
+    return true;
+  }
+
+  @Override
+  public int level() {
+    return level;
+  }
+
+  /// Without versions nothing can be rolled back.
+  @Override
+  public boolean boundsLoads() {
+    return false;
+  }
+
+  @Override
+  public KeyLoad load(LongSupplier notAfter) {
+    return new KeyLoad() {
+      @Override
+      public void put(byte[] key, byte[] value) {
+        store(key, value);
+      }
+
+      @Override
+      public void finish() {}
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public synchronized long bytesOf(List<byte[]> prefixes) {
+    return prefixes.stream()
+        .map(KeyRange::of)
+        .flatMap(range -> committed.subMap(range.start(), range.toBefore()).entrySet().stream())
+        .mapToLong(pair -> pair.getKey().length + pair.getValue().length)
+        .sum();
+  }
+
+  @Override
+  public synchronized void drop(byte[] start, byte[] end, long readUntil) {
+    committed.subMap(start, end).keySet().forEach(this::remove);
+  }
+
+  private final class InMemoryTransaction implements StorageTransaction {
+    private final boolean sees;
+    private PSortedMap<byte[], byte[]> base;
+    private PSortedMap<byte[], byte[]> now;
+    // How much of the log the snapshot has.
+    private int seen;
+    private final Savepoints<PSortedMap<byte[], byte[]>> savepoints = new Savepoints<>();
+    // Some may be younger than the snapshot.
+    private final List<byte[]> deleted = new ArrayList<>();
+    private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
+    private final List<byte[]> presumed = new ArrayList<>();
+    private boolean patchFailed;
+    private byte @Nullable [] patchAnswer;
+    private boolean exclusive;
+    private boolean readOnly;
+
+    /// @param sees false for one that only locks
+    InMemoryTransaction(boolean sees) {
+      this.sees = sees;
+      this.base = sees ? committed : NOTHING;
+      this.now = base;
+      this.seen = sees ? log.size() : 0;
+    }
+
+    @Override
+    public List<byte @Nullable []> get(List<byte[]> keys) {
+      keysRead.addAndGet(keys.size());
+      asked();
+      return peek(keys);
+    }
+
+    @Override
+    public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+      keys.forEach(key -> join(rows, key, now.get(key)));
+      return get(keys);
+    }
+
+    private void requireWriter() {
+      if (readOnly) {
+        throw new AssertionError("the transaction of a pure query writes or locks");
+      }
+    }
+
+    @Override
+    public byte @Nullable [] getValidated(byte[] key) {
+      return now.get(key);
+    }
+
+    @Override
+    public long swapSnapshot(long to) {
+      return 0;
+    }
+
+    @Override
+    public void newSnapshot() {}
+
+    @Override
+    public void lockTimeout(LongSupplier millis) {}
+
+    @Override
+    public boolean validateReads(boolean always) {
+      return false;
+    }
+
+    @Override
+    public List<byte @Nullable []> peek(List<byte[]> keys) {
+      List<byte @Nullable []> values = new ArrayList<>();
+      keys.forEach(key -> values.add(now.get(key)));
+      COUNTS.get().rowsRead += keys.size();
+      return values;
+    }
+
+    /// Sees keys that are new, and the catalog's version.
+    @Override
+    public void advance(long timestamp) {
+      byte[] version = CatalogStore.versionKey();
+      synchronized (InMemoryStorage.this) {
+        for (; seen < log.size(); seen++) {
+          byte[] key = log.get(seen);
+          byte[] value = committed.get(key);
+          if (value != null && (!base.containsKey(key) || Arrays.equals(key, version))) {
+            base = base.plus(key, value);
+            now = now.plus(key, value);
+            savepoints.replaceAll(saved -> saved.plus(key, value));
+          }
+        }
+      }
+    }
+
+    @Override
+    public void relyOn(KeyRange keys, long until) {}
+
+    @Override
+    public ScanPage scan(ScanRequest request) {
+      asked();
+      var range = now.subMap(request.start(), true, request.end(), false);
+      var ordered = request.reverse() ? range.descendingMap() : range;
+      List<byte[]> keys = new ArrayList<>();
+      List<byte[]> values = new ArrayList<>();
+      int limit = Math.min(PAGE, request.limit());
+      for (var entry : ordered.entrySet()) {
+        if (keys.size() == limit) {
+          return new ScanPage(keys, values, true);
+        }
+        rowsRead.incrementAndGet();
+        COUNTS.get().rowsRead++;
+        join(request.rows(), entry.getKey(), entry.getValue());
+        keys.add(entry.getKey());
+        values.add(entry.getValue());
+      }
+      return new ScanPage(keys, values, false);
+    }
+
+    @Override
+    public List<RangePart> scanAll(RangesRequest request) {
+      asked();
+      List<RangePart> parts = new ArrayList<>();
+      int left = Math.min(rangesPage, request.limit());
+      for (KeyRange range : request.ranges()) {
+        int wanted = Math.min(left, request.limitEach());
+        List<byte[]> keys = new ArrayList<>();
+        List<byte[]> values = new ArrayList<>();
+        KeyRange rest = left == 0 ? range : null;
+        var rows = now.subMap(range.start(), true, range.toBefore(), false);
+        for (var entry : (request.reverse() ? rows.descendingMap() : rows).entrySet()) {
+          if (keys.size() == wanted) {
+            boolean enough = wanted == request.limitEach();
+            rest =
+                enough || keys.isEmpty() ? rest : range.behind(keys.getLast(), request.reverse());
+            break;
+          }
+          keys.add(entry.getKey());
+          values.add(entry.getValue());
+        }
+        rowsRead.addAndGet(keys.size());
+        left -= keys.size();
+        parts.add(new RangePart(keys, values, rest));
+      }
+      return parts;
+    }
+
+    @Override
+    public Supplier<Traffic> meter() {
+      long before = requests.get();
+      return () -> new Traffic(1, requests.get() - before, 0, 0, 0);
+    }
+
+    @Override
+    public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+      byte[] first = evaluates ? written.ceiling(start) : start;
+      return first == null || Arrays.compareUnsigned(first, end) > 0 ? end : first;
+    }
+
+    private LocalEntries local(NavigableMap<byte[], byte[]> snapshot) {
+      return (start, end, decoder, taker) -> {
+        int rows = 0;
+        boolean longer = true;
+        byte[] next = end;
+        for (var entry : snapshot.subMap(start, end).entrySet()) {
+          byte[] key = entry.getKey();
+          if (!longer || rows++ == 9 * PAGE) {
+            next = key;
+            break;
+          }
+          longer = decoder.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+        }
+        if (rows > 0) {
+          taker.accept(decoder.batch());
+        }
+        return next;
+      };
+    }
+
+    @Override
+    public ShardScan scanAtShards(List<KeyRange> ranges, byte[] request) {
+      MultiRangeFragment asked =
+          MultiRangeFragment.of(request, ranges.getFirst().start(), ranges.getFirst().toBefore());
+      byte[] fragment = asked.fragment();
+      NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
+      asked.ranges().forEach(range -> left.putAll(base.subMap(range.start(), range.toBefore())));
+      LocalEntries local = local(base);
+      // Joins keep state from batch to batch.
+      int batches = Fragment.of(fragment).joins().isEmpty() ? 1 : 20;
+      return new ShardScan() {
+        @Override
+        public byte @Nullable [] next() {
+          asked();
+          if (left.isEmpty()) {
+            return null;
+          }
+          FragmentRun run = FragmentRun.of(fragment, local, () -> {});
+          FragmentRun other = FragmentRun.of(fragment, local, () -> {});
+          // Small pages, so that groups come in parts.
+          boolean more = true;
+          for (int rows = 0; more && rows < batches * 10 * PAGE && !left.isEmpty(); rows++) {
+            var entry = left.pollFirstEntry();
+            COUNTS.get().rowsEvaluated++;
+            byte[] key = entry.getKey();
+            boolean longer = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+            if (!longer || (rows + 1) % (10 * PAGE) == 0 || left.isEmpty()) {
+              EntryColumns batch = run.batch();
+              // As from a shard's scan cache: another run has had it, and must leave no trace.
+              var _ = other.take(batch);
+              more = run.take(batch);
+            }
+          }
+          byte[] page = run.finish();
+          evaluatedPages.add(page.length);
+          return page;
+        }
+
+        @Override
+        public byte @Nullable [] stride() {
+          return left.keySet().stream().skip(STRIDE).findFirst().orElse(null);
+        }
+
+        @Override
+        public void close() {
+          left.clear();
+        }
+      };
+    }
+
+    @Override
+    public boolean hasLockModes() {
+      return true;
+    }
+
+    @Override
+    public void upgradeLocks(List<byte[]> keys) {}
+
+    @Override
+    public LockedRows lock(
+        List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+      requireWriter();
+      if (!sees) {
+        if (strength == LockStrength.UPDATE) {
+          keptExclusively.incrementAndGet();
+          exclusive = true;
+        }
+        return LockedRows.uncontended(Collections.nCopies(keys.size(), null));
+      }
+      // The newest versions are locked, so the snapshot moves up to them.
+      advance(0);
+      return LockedRows.uncontended(get(keys));
+    }
+
+    @Override
+    public boolean hasValuesApart() {
+      return true;
+    }
+
+    @Override
+    public boolean presumeVacant(List<byte[]> keys) {
+      return presumed.addAll(keys);
+    }
+
+    @Override
+    public boolean patch(byte[] key, byte @Nullable [] patch) {
+      byte[] row = now.get(key);
+      byte[] patched = row == null || patch == null ? row : RowPatch.apply(row, patch);
+      if (patched == null || !RowPatch.isWhole(patched)) {
+        patchFailed = true;
+      } else if (patch == null) {
+        delete(key);
+      } else {
+        put(key, patched);
+        patchAnswer = RowPatch.answer(patched, patch);
+      }
+      return true;
+    }
+
+    @Override
+    public byte[] patchAnswer() {
+      return Objects.requireNonNullElse(patchAnswer, new byte[0]);
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+      requireWriter();
+      now = now.plus(key, value);
+      written.add(key);
+      COUNTS.get().rowsWritten++;
+      COUNTS.get().bytesWritten += value.length;
+    }
+
+    @Override
+    public void putFor(byte[] key, byte[] value, Duration life) {
+      put(key, value);
+    }
+
+    @Override
+    public void delete(byte[] key) {
+      requireWriter();
+      now = now.minus(key);
+      deleted.add(key);
+      written.add(key);
+    }
+
+    @Override
+    public void savepoint(String name) {
+      savepoints.add(name, now);
+    }
+
+    @Override
+    public void rollbackTo(String name) {
+      now = savepoints.backTo(name);
+    }
+
+    @Override
+    public void release(String name) {
+      savepoints.release(name);
+    }
+
+    @Override
+    public long commit(long notAfter) {
+      if (readTimestamp() > notAfter) {
+        throw new HalcyonException(
+            new Failure.MustRestart(
+                new TxnConflict(TxnConflict.Cause.TOO_LATE, "", new byte[0], 0, "")));
+      }
+      List<byte[]> changed =
+          written.stream()
+              .filter(key -> now.containsKey(key) && !Arrays.equals(base.get(key), now.get(key)))
+              .toList();
+      changed.forEach(committing);
+      synchronized (InMemoryStorage.this) {
+        if (patchFailed || presumed.stream().anyMatch(committed::containsKey)) {
+          throw new HalcyonException(
+              new Failure.MustRestart(
+                  new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", new byte[0], 0, "")));
+        }
+        deleted.stream().filter(key -> !now.containsKey(key)).forEach(InMemoryStorage.this::remove);
+        changed.forEach(key -> store(key, Objects.requireNonNull(now.get(key))));
+      }
+      return 1;
+    }
+
+    @Override
+    public void rollback() {
+      if (exclusive) {
+        exclusive = false;
+        givenBack.release();
+      }
+    }
+
+    @Override
+    public long readTimestamp() {
+      return InMemoryStorage.this.now;
+    }
+
+    @Override
+    public void cancel() {}
+  }
+}

@@ -1,0 +1,205 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.KeptStatement;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.value.Batch;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/// A session over keys in memory, with what its client is told.
+public final class SessionRunner implements Client {
+  private final List<OutputColumn> columns = new ArrayList<>();
+  private final List<List<@Nullable String>> texts = new ArrayList<>();
+  final List<String> notices = new ArrayList<>();
+  final InMemoryStorage storage;
+
+  /// What the next `COPY FROM` is given.
+  final Queue<byte[]> toCopy = new ArrayDeque<>();
+
+  /// What `COPY TO` has sent.
+  final ByteArrayOutputStream copied = new ByteArrayOutputStream();
+
+  /// Is run at each notice.
+  Runnable noticed = () -> {};
+
+  private final SqlSession session;
+
+  public SessionRunner() {
+    this(new InMemoryStorage());
+  }
+
+  SessionRunner(InMemoryStorage storage) {
+    this(storage, "test", Map.of());
+  }
+
+  /// @param settings that it begins with
+  SessionRunner(InMemoryStorage storage, String user, Map<String, String> settings) {
+    this(storage, user, settings, false);
+  }
+
+  /// @param proved whether the user has proved who he is
+  SessionRunner(
+      InMemoryStorage storage, String user, Map<String, String> settings, boolean proved) {
+    this(storage, user, settings, proved, PreparedMemory.ofHeap());
+  }
+
+  /// @param memory that it shares with others
+  SessionRunner(PreparedMemory memory, Map<String, String> settings) {
+    this(new InMemoryStorage(), "test", settings, false, memory);
+  }
+
+  private SessionRunner(
+      InMemoryStorage storage,
+      String user,
+      Map<String, String> settings,
+      boolean proved,
+      PreparedMemory memory) {
+    this.storage = storage;
+    session =
+        new SqlSession(
+            new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
+                .open(DatabaseDescriptor.FIRST_ID),
+            new Settings(user, settings),
+            new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, Oversight.NONE),
+            () -> 0,
+            Timeouts.NEVER,
+            Sessions.NONE,
+            memory);
+  }
+
+  SqlSession session() {
+    return session;
+  }
+
+  void close() {
+    session.close();
+  }
+
+  /// Runs a text. Returns its rows, each as its texts with commas between.
+  List<String> run(String sql) {
+    texts.clear();
+    session.query(sql, this);
+    return lines();
+  }
+
+  /// Runs a kept statement without parameters. Returns its rows, likewise.
+  ///
+  /// @param between happens when it has been prepared, before it runs
+  List<String> run(KeptStatement statement, Runnable between) {
+    texts.clear();
+    statement.run(
+        session,
+        _ -> {
+          between.run();
+          return new @Nullable Object[0];
+        },
+        this);
+    return lines();
+  }
+
+  private List<String> lines() {
+    return texts.stream()
+        .map(row ->
+            String.join(",", row.stream().map(cell -> cell == null ? "NULL" : cell).toList()))
+        .toList();
+  }
+
+  /// Runs a text. Returns what the client is told, or the error.
+  public Answer ask(String sql) {
+    texts.clear();
+    columns.clear();
+    try {
+      session.query(sql, this);
+    } catch (SqlError error) {
+      return Answer.failed(
+          new Answer.Failure(
+              error.sqlState(),
+              error.position(sql),
+              error.message(),
+              error.detail(),
+              error.hint()));
+    } catch (RuntimeException | StackOverflowError broken) {
+      session.failed();
+      return Answer.failed(new Answer.Failure("XX000", 0, broken.toString(), null, null));
+    }
+    List<String> described = new ArrayList<>();
+    for (OutputColumn column : columns) {
+      described.add(column.name() + " " + TypeNames.display(column.type(), column.modifier()));
+    }
+    return new Answer(described, List.copyOf(texts), null);
+  }
+
+  @Override
+  public void columns(List<OutputColumn> announced) {
+    columns.addAll(announced);
+  }
+
+  @Override
+  public void rows(List<OutputColumn> announced, Batch batch) {
+    for (int row = 0; row < batch.size(); row++) {
+      List<@Nullable String> cells = new ArrayList<>();
+      for (int i = 0; i < announced.size(); i++) {
+        Object value = batch.columns().get(i).get(row);
+        cells.add(
+            value == null
+                ? null
+                : TextFormats.write(announced.get(i).type(), value, session.context()));
+      }
+      texts.add(cells);
+    }
+  }
+
+  @Override
+  public void done(String tag) {}
+
+  @Override
+  public void emptyQuery() {}
+
+  @Override
+  public void notice(String severity, SqlError notice) {
+    noticed.run();
+    String detail = notice.detail();
+    notices.add(severity + ": " + notice.getMessage() + (detail == null ? "" : "\n" + detail));
+  }
+
+  @Override
+  public void setting(String name, String value) {}
+
+  @Override
+  public void copyIn(int columns, boolean binary) {}
+
+  @Override
+  public byte @Nullable [] copyData() {
+    return toCopy.poll();
+  }
+
+  @Override
+  public void copyOut(int columns, boolean binary) {}
+
+  @Override
+  public void copyData(List<byte[]> rows) {
+    rows.forEach(copied::writeBytes);
+  }
+
+  @Override
+  public void copyDone() {}
+}

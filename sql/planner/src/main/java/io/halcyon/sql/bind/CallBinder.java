@@ -1,0 +1,439 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Expression.CallQuantifier;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CandidateChoice;
+import io.halcyon.sql.function.CandidateChoice.Candidate;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Casts;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.function.Signatures;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds functions and makes calls of them (PostgreSQL's manual, 10.3 and 4.3).
+final class CallBinder {
+  private static final int ARGUMENTS_MAX = 100;
+
+  private final ExpressionBinder expressions;
+  private final Catalog catalog;
+  private final Coercion coercion;
+  private final BindContext context;
+
+  CallBinder(ExpressionBinder expressions, BindContext context) {
+    this.expressions = expressions;
+    this.context = context;
+    this.catalog = context.catalog;
+    this.coercion = context.coercion;
+  }
+
+  /// A function that may be meant.
+  ///
+  /// @param order for each of its arguments the index among those of the call; -1 for a default
+  /// @param expanded whether the variadic array is taken apart
+  record Choice(Function function, List<SqlType> arguments, int[] order, boolean expanded) {}
+
+  /// What is given to a call.
+  ///
+  /// @param names of the last ones, where they are named; null for the others
+  record Given(List<BoundExpression> values, List<@Nullable String> names, boolean variadicArray) {
+    static Given of(List<BoundExpression> values) {
+      return new Given(values, java.util.Collections.nCopies(values.size(), null), false);
+    }
+
+    /// Leaves out parameters of the type `void`, as PostgreSQL does: JDBC sends them for what a
+    /// function gives.
+    Given withoutResults() {
+      if (!Lists.any(values, Given::isResult)) {
+        return this;
+      }
+      List<Integer> kept =
+          IntStream.range(0, values.size()).filter(i -> !isResult(values.get(i))).boxed().toList();
+      List<@Nullable String> left = new ArrayList<>();
+      kept.forEach(i -> left.add(names.get(i)));
+      return new Given(Lists.map(kept, values::get), left, variadicArray);
+    }
+
+    private static boolean isResult(BoundExpression value) {
+      return value instanceof BoundExpression.Parameter && value.type().equals(Types.VOID);
+    }
+
+    List<SqlType> types() {
+      return values.stream().map(BoundExpression::type).toList();
+    }
+  }
+
+  /// Binds a call as written.
+  BoundExpression bind(Expression.Call call) {
+    Given given = call.arguments().withinGroup() ? given(call) : given(call).withoutResults();
+    @Nullable BoundExpression cast = asCast(call, given);
+    if (cast != null) {
+      return cast;
+    }
+    Choice choice = choose("function", call.function(), given, call.at(), call);
+    if (choice.function().kind() == Function.Kind.PROCEDURE) {
+      throw CallErrors.wrongKind(call, given, "is a procedure")
+          .withHint("To call a procedure, use CALL.");
+    }
+    if (call.over() != null) {
+      return expressions.windows(call.at()).bind(expressions, call, call.over(), choice, given);
+    }
+    if (choice.function().isAggregate()) {
+      return expressions.aggregates().bind(call, choice, given, call.arguments().values().size());
+    }
+    CallErrors.refuseDecorations(call, choice.function());
+    return make(choice, given, call.at());
+  }
+
+  /// Binds what follows `CALL`.
+  BoundExpression.Call procedure(Expression.Call call) {
+    Given given = given(call);
+    Choice choice = choose("procedure", call.function(), given, call.at(), null);
+    if (choice.function().kind() != Function.Kind.PROCEDURE) {
+      throw CallErrors.wrongKind(call, given, "is not a procedure")
+          .withHint("To call a function, use SELECT.");
+    }
+    CallErrors.refuseDecorations(call, choice.function());
+    return make(choice, given, call.at());
+  }
+
+  private Given given(Expression.Call call) {
+    Expression.Arguments arguments = call.arguments();
+    List<BoundExpression> values = new ArrayList<>();
+    List<@Nullable String> names = new ArrayList<>();
+    expressions.enterCall();
+    for (Expression argument : arguments.values()) {
+      if (argument
+          instanceof Expression.NamedArgument(Position at, String name, Expression value)) {
+        if (names.contains(name)) {
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR, "argument name \"" + name + "\" used more than once", at);
+        }
+        names.add(name);
+        values.add(expressions.bind(value));
+      } else {
+        if (!names.isEmpty() && names.getLast() != null) {
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "positional argument cannot follow named argument",
+              argument.at());
+        }
+        names.add(null);
+        values.add(expressions.bind(argument));
+      }
+    }
+    expressions.leaveCall();
+    if (arguments.withinGroup()) {
+      for (var item : arguments.orderBy()) {
+        values.add(expressions.bind(item.expression()));
+        names.add(null);
+      }
+    }
+    if (values.size() > ARGUMENTS_MAX) {
+      throw new SqlError(
+          SqlState.TOO_MANY_ARGUMENTS,
+          "cannot pass more than " + ARGUMENTS_MAX + " arguments to a function",
+          call.at());
+    }
+    return new Given(values, names, arguments.variadic());
+  }
+
+  /// Binds a call of a built-in function by its name.
+  BoundExpression builtIn(String name, List<BoundExpression> values, Position at) {
+    Given given = Given.of(values);
+    QualifiedName function = new QualifiedName(at, List.of("pg_catalog", name));
+    return make(choose("function", function, given, at, null), given, at);
+  }
+
+  /// A call with one argument whose name is a type's may be a cast: `float8(x)`.
+  private @Nullable BoundExpression asCast(Expression.Call call, Given given) {
+    Expression.Arguments arguments = call.arguments();
+    boolean plain =
+        arguments.quantifier() == CallQuantifier.NONE
+            && given.values().size() == 1
+            && given.names().getFirst() == null
+            && !arguments.variadic()
+            && arguments.orderBy().isEmpty()
+            && call.filter() == null
+            && call.over() == null;
+    if (!plain) {
+      return null;
+    }
+    @Nullable SqlType target = catalog.type(call.function().parts());
+    if (target == null
+        || target.isArray()
+        || target.isComposite()
+        || exact(call.function(), given) != null) {
+      return null;
+    }
+    BoundExpression operand = given.values().getFirst();
+    boolean isCast = operand.type().equals(Types.UNKNOWN);
+    if (!isCast) {
+      Casts.@Nullable Pathway pathway =
+          Casts.pathway(operand.type(), target, Cast.Context.EXPLICIT);
+      isCast =
+          pathway instanceof Casts.Pathway.Relabel
+              || (pathway instanceof Casts.Pathway.InputOutput
+                  && !(operand.type().isRow() && target.category() == 'S'));
+    }
+    int modifier = target.domain() == null ? -1 : target.domain().modifier();
+    return isCast
+        ? coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at())
+        : null;
+  }
+
+  private @Nullable Function exact(QualifiedName name, Given given) {
+    for (Function function : functions(name)) {
+      if (function.arguments().equals(given.types())) {
+        return function;
+      }
+    }
+    return null;
+  }
+
+  private Choice choose(
+      String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
+    Choice choice = best(kind, name, given, at, call);
+    context.resolved(choice.function(), at);
+    if (choice.function().steps() != null) {
+      catalog.aggregated(choice.function());
+    }
+    if (context.view == 0 && choice.function().isOfUsers()) {
+      catalog.chosen(choice.function(), name.at());
+    }
+    return choice;
+  }
+
+  private Choice best(
+      String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
+    List<SqlType> actual = given.types();
+    List<Candidate<Choice>> candidates = candidates(functions(name), given);
+    for (Candidate<Choice> candidate : candidates) {
+      if (candidate.arguments().equals(actual)) {
+        return candidate.target();
+      }
+    }
+    List<Candidate<Choice>> matching = CandidateChoice.matching(actual, candidates);
+    if (matching.size() == 1) {
+      return matching.getFirst().target();
+    }
+    @Nullable Candidate<Choice> best =
+        matching.isEmpty() ? null : CandidateChoice.best(actual, matching);
+    if (best == null) {
+      throw CallErrors.notFound(catalog, kind, name, given, !matching.isEmpty(), at, call);
+    }
+    return best.target();
+  }
+
+  /// Of two that take the same arguments the earlier schema's counts, then what is not variadic.
+  private Choice preferred(Choice known, Choice next) {
+    boolean together = catalog.schemaOf(known.function()) == catalog.schemaOf(next.function());
+    return together && known.expanded() && !next.expanded() ? next : known;
+  }
+
+  private List<Candidate<Choice>> candidates(List<Function> functions, Given given) {
+    Map<List<SqlType>, Choice> bySignature = new LinkedHashMap<>();
+    for (Function function : functions) {
+      @Nullable Choice choice = applied(function, given);
+      if (choice != null) {
+        bySignature.merge(effective(choice, given), choice, this::preferred);
+      }
+    }
+    List<Candidate<Choice>> candidates = new ArrayList<>();
+    bySignature.forEach((arguments, choice) -> candidates.add(new Candidate<>(choice, arguments)));
+    return candidates;
+  }
+
+  /// Returns the types that the call's arguments meet, in the order of the call.
+  private static List<SqlType> effective(Choice choice, Given given) {
+    SqlType[] types = new SqlType[given.values().size()];
+    for (int i = 0; i < choice.order().length; i++) {
+      if (choice.order()[i] >= 0) {
+        types[choice.order()[i]] = choice.arguments().get(i);
+      }
+    }
+    return List.of(types);
+  }
+
+  /// Returns how a function would take the arguments, or null if their number or names are wrong.
+  private static @Nullable Choice applied(Function function, Given given) {
+    int count = given.values().size();
+    int declared = function.arguments().size();
+    boolean named = count > 0 && given.names().getLast() != null;
+    if (function.variadicElement() != null && !given.variadicArray() && !named) {
+      if (count < declared) {
+        return null;
+      }
+      List<SqlType> arguments = new ArrayList<>(function.arguments().subList(0, declared - 1));
+      while (arguments.size() < count) {
+        arguments.add(function.variadicElement());
+      }
+      return new Choice(function, List.copyOf(arguments), identity(count), true);
+    }
+    if (given.variadicArray() && function.variadicElement() == null) {
+      return null;
+    }
+    if (count > declared || count < declared - function.defaults().size()) {
+      return null;
+    }
+    int[] order = identity(declared);
+    for (int i = count; i < declared; i++) {
+      order[i] = -1;
+    }
+    return !named || arrange(function, given, order)
+        ? new Choice(function, function.arguments(), order, false)
+        : null;
+  }
+
+  private static boolean arrange(Function function, Given given, int[] order) {
+    int positional = 0;
+    while (given.names().get(positional) == null) {
+      positional++;
+    }
+    java.util.Arrays.fill(order, positional, order.length, -1);
+    for (int i = positional; i < given.names().size(); i++) {
+      int index = function.argumentNames().indexOf(given.names().get(i));
+      if (index < positional) {
+        return false;
+      }
+      order[index] = i;
+    }
+    int required = order.length - function.defaults().size();
+    for (int i = positional; i < required; i++) {
+      if (order[i] < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int[] identity(int count) {
+    int[] order = new int[count];
+    for (int i = 0; i < count; i++) {
+      order[i] = i;
+    }
+    return order;
+  }
+
+  /// Returns the values for a function's arguments, converted, and its result type.
+  ///
+  /// @param result the type of the result
+  record Arguments(List<BoundExpression> values, SqlType result) {}
+
+  Arguments arguments(Choice choice, Given given, Position at) {
+    List<BoundExpression> values = new ArrayList<>();
+    List<SqlType> actual = new ArrayList<>();
+    for (int i = 0; i < choice.order().length; i++) {
+      int index = choice.order()[i];
+      BoundExpression value =
+          index >= 0 ? given.values().get(index) : defaultOf(choice.function(), i);
+      values.add(value);
+      actual.add(value.type());
+    }
+    Record outcome = Polymorphism.solve(actual, choice.arguments(), choice.function().result());
+    if (outcome instanceof Polymorphism.Failure failure) {
+      throw polymorphicError(failure, at);
+    }
+    Polymorphism.Solution solution = (Polymorphism.Solution) outcome;
+    List<BoundExpression> converted = new ArrayList<>();
+    for (int i = 0; i < values.size(); i++) {
+      converted.add(coercion.implicit(values.get(i), solution.arguments().get(i)));
+    }
+    if (choice.expanded() && !Types.ANY.equals(choice.function().variadicElement())) {
+      converted = gathered(choice.function(), converted, at);
+    }
+    List<BoundExpression> collated =
+        coercion.collations.arguments(choice.function(), List.copyOf(converted));
+    SqlType result = coercion.collations.result(choice.function(), solution.result(), collated);
+    return new Arguments(collated, withFields(result, choice, actual));
+  }
+
+  /// Returns the type of a result; of rows with the fields that the function says it gives.
+  private SqlType withFields(SqlType result, Choice choice, List<SqlType> actual) {
+    List<TypeDetails.Field> fields = new ArrayList<>();
+    for (Function.Output output : choice.function().outputs()) {
+      Record solved = Polymorphism.solve(actual, choice.arguments(), output.type());
+      SqlType type =
+          solved instanceof Polymorphism.Solution solution ? solution.result() : output.type();
+      fields.add(new TypeDetails.Field(output.name(), coercion.collations.orDefault(type)));
+    }
+    return fields.size() > 1 && !result.isComposite() ? result.withFields(fields) : result;
+  }
+
+  private BoundExpression defaultOf(Function function, int index) {
+    int first = function.arguments().size() - function.defaults().size();
+    String sql = function.defaults().get(index - first);
+    return expressions.bind(new Parser(ParserConfig.DEFAULT).expression(sql));
+  }
+
+  /// Makes an array of the variadic arguments.
+  private List<BoundExpression> gathered(
+      Function function, List<BoundExpression> values, Position at) {
+    int fixed = function.arguments().size() - 1;
+    List<BoundExpression> result = new ArrayList<>(values.subList(0, fixed));
+    List<BoundExpression> elements = List.copyOf(values.subList(fixed, values.size()));
+    SqlType element = elements.getFirst().type();
+    @Nullable SqlType array = Types.arrayOf(element);
+    if (array == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);
+    }
+    result.add(
+        new BoundExpression.ArrayConstructor(
+            at, coercion.collations.derived(array, elements), -1, elements, false));
+    return result;
+  }
+
+  private BoundExpression.Call make(Choice choice, Given given, Position at) {
+    Arguments arguments = arguments(choice, given, at);
+    Function function = choice.function();
+    if (function.returnsSet()) {
+      expressions.requireSetAllowed(at);
+    }
+    if (given.variadicArray() && Types.ANY.equals(function.variadicElement())) {
+      BoundExpression last = arguments.values().getLast();
+      if (!last.type().isArray()) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH, "VARIADIC argument must be an array", last.at());
+      }
+    }
+    return new BoundExpression.Call(
+        at, function, arguments.result(), -1, arguments.values(), given.variadicArray());
+  }
+
+  static SqlError polymorphicError(Polymorphism.Failure failure, Position at) {
+    return failure.error();
+  }
+
+  static String signature(String name, List<SqlType> types) {
+    return name + Signatures.list(types);
+  }
+
+  private List<Function> functions(QualifiedName name) {
+    try {
+      if (context.view != 0) {
+        return catalog.functionsOfView(name.parts());
+      }
+      return name.at().stored() ? catalog.functions(name.parts()) : catalog.overloads(name.parts());
+    } catch (SqlError refused) {
+      throw refused.at(name.at());
+    }
+  }
+}

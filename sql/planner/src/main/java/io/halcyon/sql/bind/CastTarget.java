@@ -1,0 +1,89 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Casts;
+import io.halcyon.sql.function.Casts.Pathway;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// What a value is being cast to, and the nodes that get it there. A cast has two stages, each of
+/// which may be empty: a change of type, and the type's sizing cast for a length or precision
+/// (PostgreSQL's manual, 10.4 and `CREATE CAST`).
+///
+/// @param modifier -1 for none
+/// @param explicit whether the statement asks for the cast: then a sizing cast may truncate
+record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
+  /// Returns the value with the type.
+  BoundExpression along(Pathway pathway, BoundExpression value) {
+    return switch (pathway) {
+      case Pathway.Relabel _ -> relabelled(value, -1);
+      case Pathway.InputOutput _ -> new BoundExpression.TextConversion(at, type, -1, value);
+      case Pathway.Call(Function function) -> call(function, value);
+      case Pathway.Elements(Pathway.Relabel _)
+          when Types.elementOf(value.type()).carrier() == ofElements().type.carrier() ->
+          relabelled(value, -1);
+      case Pathway.Elements(Pathway each) ->
+          elementwise(value, element -> ofElements().sized(ofElements().along(each, element)));
+    };
+  }
+
+  /// Returns a value of the type with the modifier.
+  BoundExpression sized(BoundExpression value) {
+    if (value.modifier() == modifier || modifier < 0) {
+      return value.modifier() == modifier ? value : relabelled(value, -1);
+    }
+    Function sizing = type.isArray() ? ofElements().sizingCast() : sizingCast();
+    if (sizing == null) {
+      return value;
+    }
+    return type.isArray()
+        ? elementwise(value, element -> ofElements().call(sizing, element))
+        : call(sizing, value);
+  }
+
+  private @Nullable Function sizingCast() {
+    Cast cast = Casts.find(type, type);
+    return cast == null ? null : Functions.find(cast.function());
+  }
+
+  private CastTarget ofElements() {
+    return new CastTarget(Types.elementOf(type), modifier, explicit, at);
+  }
+
+  private BoundExpression elementwise(BoundExpression array, UnaryOperator<BoundExpression> cast) {
+    BoundExpression each =
+        cast.apply(
+            new BoundExpression.Placeholder(at, Types.elementOf(array.type()), -1, Coercion.SLOT));
+    return new BoundExpression.ElementConversion(
+        at, type, each.modifier(), array, Coercion.SLOT, each);
+  }
+
+  /// A cast function declares as many of these as it needs: the value, the modifier, and whether
+  /// the cast is explicit.
+  private BoundExpression call(Function function, BoundExpression value) {
+    List<BoundExpression> arguments =
+        List.of(
+                value,
+                new BoundExpression.Constant(at, Types.INT4, -1, modifier),
+                new BoundExpression.Constant(at, Types.BOOL, -1, explicit))
+            .subList(0, function.arguments().size());
+    int resulting = arguments.size() == 1 ? -1 : modifier;
+    // From smallint to oid the function is that to integer, whose values are held otherwise.
+    return function.result().carrier() == type.carrier()
+        ? new BoundExpression.Call(at, function, type, resulting, arguments, false)
+        : relabelled(
+            new BoundExpression.Call(at, function, function.result(), -1, arguments, false),
+            resulting);
+  }
+
+  private BoundExpression relabelled(BoundExpression value, int resulting) {
+    return new BoundExpression.Relabel(at, type, resulting, value);
+  }
+}

@@ -1,0 +1,260 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Casts;
+import io.halcyon.sql.function.Casts.Pathway;
+import io.halcyon.sql.function.CommonType;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Converts bound expressions to types (PostgreSQL's manual, chapter 10). Owned by the binding of
+/// one statement.
+final class Coercion {
+  private final SessionContext session;
+  private final ParameterTypes parameters;
+  private final Catalog catalog;
+  final Collations collations;
+  private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
+
+  /// Parameters of these types take a value as it is.
+  private static final Set<SqlType> OPEN =
+      Set.of(
+          Types.ANY,
+          Types.ANYELEMENT,
+          Types.ANYNONARRAY,
+          Types.ANYARRAY,
+          Types.ANYCOMPATIBLE,
+          Types.ANYCOMPATIBLENONARRAY,
+          Types.ANYCOMPATIBLEARRAY);
+
+  /// The slot of all placeholders: each stands right in what provides its value, so that none is
+  /// mistaken for another, and what is written alike is equal.
+  static final int SLOT = 0;
+
+  Coercion(Catalog catalog, SessionContext session, ParameterTypes parameters) {
+    this.catalog = catalog;
+    this.collations = new Collations(catalog);
+    this.session = session;
+    this.parameters = parameters;
+  }
+
+  /// Has somebody told of each literal what it is read as.
+  void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
+    literals = listener;
+  }
+
+  /// Returns whether there is a way.
+  static boolean possible(SqlType from, SqlType to, Cast.Context context) {
+    return io.halcyon.sql.function.Coercibility.possible(from, to, context);
+  }
+
+  /// Converts to a type and modifier, or returns null if there is no way.
+  @Nullable BoundExpression toTarget(
+      BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
+    CastTarget to =
+        new CastTarget(
+            collations.derived(target, List.of(operand)),
+            modifier,
+            context == Cast.Context.EXPLICIT,
+            at);
+    return possible(operand.type(), target, context) ? to.sized(typed(operand, to, context)) : null;
+  }
+
+  /// As {@link #toTarget}, and makes the value one of the target's domain, or no longer one of its
+  /// own.
+  @Nullable BoundExpression toDeclared(
+      BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
+    BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
+    if (value == null || (value.type().domain() == null && target.domain() == null)) {
+      return value;
+    }
+    if (target.domain() == null) {
+      return new BoundExpression.Relabel(
+          at, target.collated(value.type().collation()), value.modifier(), value);
+    }
+    return value.type().declaredOid() == target.declaredOid()
+        ? value
+        : new BoundExpression.DomainValue(
+            at,
+            Collations.ofDomain(target, value.type()),
+            value.modifier(),
+            value,
+            RowExpressions.conditions(target, catalog, session));
+  }
+
+  /// Converts implicitly to a type to which there is a way.
+  BoundExpression implicit(BoundExpression operand, SqlType target) {
+    return typed(
+        operand,
+        new CastTarget(collations.derived(target, List.of(operand)), -1, false, operand.at()),
+        Cast.Context.IMPLICIT);
+  }
+
+  /// What has no type yet is given one; a row constructor's fields are converted in its place; all
+  /// else is cast.
+  private BoundExpression typed(BoundExpression value, CastTarget to, Cast.Context context) {
+    SqlType from = value.type();
+    SqlType type = to.type();
+    boolean untyped = from.equals(Types.UNKNOWN);
+    return switch (value) {
+      case BoundExpression _ when accepts(type, from) -> value;
+      case BoundExpression.Constant text when untyped -> literal(text, type, to.modifier());
+      case BoundExpression.Parameter(Position at, _, _, int number) when untyped -> {
+        parameters.decide(number, type, at);
+        yield new BoundExpression.Parameter(at, type, -1, number);
+      }
+      case BoundExpression.RowConstructor row when type.isComposite() ->
+          new BoundExpression.RowConstructor(
+              row.at(),
+              type,
+              -1,
+              fields(row.fields(), to, context),
+              Lists.map(type.fields(), TypeDetails.Field::name));
+      default -> {
+        Pathway pathway = untyped ? new Pathway.InputOutput() : Casts.pathway(from, type, context);
+        if (pathway == null) {
+          throw impossible(from, to);
+        }
+        yield to.along(pathway, value);
+      }
+    };
+  }
+
+  private static boolean accepts(SqlType wanted, SqlType given) {
+    return wanted.equals(given)
+        || OPEN.contains(wanted)
+        || (wanted.equals(Types.RECORD) && given.isComposite());
+  }
+
+  private List<BoundExpression> fields(
+      List<BoundExpression> given, CastTarget to, Cast.Context context) {
+    List<TypeDetails.Field> wanted = to.type().fields();
+    if (given.size() != wanted.size()) {
+      throw impossible(Types.RECORD, to)
+          .withDetail(
+              "Input has too %s columns.".formatted(given.size() < wanted.size() ? "few" : "many"));
+    }
+    return IntStream.range(0, given.size())
+        .mapToObj(i -> field(given.get(i), i, to, context))
+        .toList();
+  }
+
+  private BoundExpression field(
+      BoundExpression given, int index, CastTarget row, Cast.Context context) {
+    TypeDetails.Field field = row.type().fields().get(index);
+    BoundExpression value = toDeclared(given, field.type(), field.modifier(), context, given.at());
+    if (value == null) {
+      throw impossible(Types.RECORD, row)
+          .withDetail(
+              "Cannot cast type %s to %s in column %d."
+                  .formatted(given.type(), field.type(), index + 1));
+    }
+    return Collations.apply(value, collations.orDefault(field.type()).collation());
+  }
+
+  private static SqlError impossible(SqlType from, CastTarget to) {
+    return new SqlError(
+        SqlState.CANNOT_COERCE, "cannot cast type %s to %s".formatted(from, to.type()), to.at());
+  }
+
+  private BoundExpression literal(BoundExpression.Constant constant, SqlType target, int modifier) {
+    int given = target.equals(Types.INTERVAL) ? modifier : -1;
+    if (constant.value() == null) {
+      return new BoundExpression.Constant(constant.at(), target, given, null);
+    }
+    try {
+      Object value = TextFormats.read(target, given, (String) constant.value(), session);
+      var meant = new BoundExpression.Constant(constant.at(), target, given, value);
+      literals.accept((String) constant.value(), meant);
+      return meant;
+    } catch (SqlError error) {
+      throw error.at(constant.at());
+    }
+  }
+
+  /// Requires a condition.
+  BoundExpression condition(BoundExpression operand, String construct) {
+    return assignable(operand, Types.BOOL, construct);
+  }
+
+  /// Requires a value of a type, as if it were stored.
+  BoundExpression assignable(BoundExpression operand, SqlType type, String construct) {
+    if (operand.type().equals(type)) {
+      return operand;
+    }
+    @Nullable BoundExpression converted =
+        toTarget(operand, type, -1, Cast.Context.ASSIGNMENT, operand.at());
+    if (converted == null) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "argument of %s must be type %s, not type %s".formatted(construct, type, operand.type()),
+          BoundTrees.start(operand));
+    }
+    return converted;
+  }
+
+  /// Chooses the type that several are brought to.
+  SqlType commonType(List<BoundExpression> operands, String construct) {
+    CommonType.Choice choice =
+        CommonType.choose(operands.stream().map(BoundExpression::type).toList());
+    if (choice.type() == null) {
+      BoundExpression other = operands.get(choice.conflicting());
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "%s types %s and %s cannot be matched"
+              .formatted(construct, choice.before(), other.type()),
+          BoundTrees.start(other));
+    }
+    return collations.derived(choice.type(), operands);
+  }
+
+  /// Brings one of several to their common type.
+  BoundExpression toCommon(BoundExpression operand, SqlType common, String construct) {
+    if (operand.type().equals(common)) {
+      return Collations.apply(operand, common.collation());
+    }
+    if (!possible(operand.type(), common, Cast.Context.IMPLICIT)) {
+      throw new SqlError(
+          SqlState.CANNOT_COERCE,
+          "%s could not convert type %s to %s".formatted(construct, operand.type(), common),
+          BoundTrees.start(operand));
+    }
+    return Collations.apply(implicit(operand, common), common.collation());
+  }
+
+  List<BoundExpression> allToCommon(
+      List<BoundExpression> operands, SqlType common, String construct) {
+    List<BoundExpression> converted = new ArrayList<>(operands.size());
+    for (BoundExpression operand : operands) {
+      converted.add(toCommon(operand, common, construct));
+    }
+    return List.copyOf(converted);
+  }
+
+  /// Returns the modifier that all have, or -1.
+  static int commonModifier(List<BoundExpression> operands) {
+    int modifier = operands.getFirst().modifier();
+    for (BoundExpression operand : operands) {
+      if (operand.modifier() != modifier) {
+        return -1;
+      }
+    }
+    return modifier;
+  }
+}

@@ -1,0 +1,210 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CollationUse;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Derives the collations of expressions (PostgreSQL's manual, 24.2.1).
+///
+/// An expression's collation is part of its type. All operands of an operation that depends on a
+/// collation are given the same one, so the optimizer and the kernels may look at any of them.
+public record Collations(Catalog catalog) {
+
+  /// Returns a type with the collation that a `COLLATE` clause names.
+  ///
+  /// @throws SqlError 42804 if values of the type have none, 42704 if there is no such collation
+  public SqlType named(SqlType type, QualifiedName name, Position at) {
+    if (!type.collatable() && !type.equals(Types.UNKNOWN)) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "collations are not supported by type " + type, at);
+    }
+    Collation found = catalog.collation(name.parts());
+    if (found == null) {
+      throw missing(name).at(at);
+    }
+    return type.collated(found.withExplicit(true));
+  }
+
+  public static SqlError missing(QualifiedName name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "collation \"%s\" for encoding \"UTF8\" does not exist"
+            .formatted(String.join(".", name.parts())));
+  }
+
+  /// Returns a type with the database's collation unless it has one. `name` keeps code points.
+  public SqlType orDefault(SqlType type) {
+    return type.collatable() && type.collation() == null && !type.equals(Types.NAME)
+        ? type.collated(catalog.defaultCollation())
+        : type;
+  }
+
+  /// Gives the database's collation to a variable, a parameter or a field that has none.
+  BoundExpression orDefault(BoundExpression value) {
+    boolean open =
+        value instanceof BoundExpression.Constant
+            || value instanceof BoundExpression.Parameter
+            || value instanceof BoundExpression.Call;
+    return open ? retyped(value, orDefault(value.type())) : value;
+  }
+
+  /// Returns the type of a result with the collation that follows from its operands.
+  ///
+  /// @throws SqlError 42P21 if explicit collations conflict
+  SqlType derived(SqlType result, List<BoundExpression> operands) {
+    return result.collatable() ? orDefault(result.collated(common(operands))) : result;
+  }
+
+  /// Returns the type of a call's result. A domain that it is declared as keeps its own collation.
+  SqlType result(Function function, SqlType result, List<BoundExpression> arguments) {
+    return strength(function.result().collation()).exceeds(Strength.DEFAULT)
+        ? result
+        : derived(result, arguments);
+  }
+
+  /// Returns the arguments of a call, with one collation if the function depends on that.
+  List<BoundExpression> arguments(Function function, List<BoundExpression> arguments) {
+    // Each pair of its arguments is compared by itself.
+    if (function.kind() == Function.Kind.HYPOTHETICAL_SET_AGGREGATE) {
+      return arguments;
+    }
+    Collation common = common(arguments);
+    if (common == null) {
+      return arguments;
+    }
+    CollationUse use =
+        function.isAggregate() && function.name().matches("min|max")
+            ? CollationUse.COMPARISON
+            : CollationUse.of(function);
+    if (use != null) {
+      use.require(common);
+    }
+    return use == null && !function.isOfUsers()
+        ? arguments
+        : Lists.map(arguments, each -> apply(each, common));
+  }
+
+  private @Nullable Collation common(List<BoundExpression> operands) {
+    Collation common = null;
+    for (BoundExpression operand : operands) {
+      Collation next = operand.type().collation();
+      if (next == null && operand.type().equals(Types.NAME) && catalog.defaultCollation() != null) {
+        next = Collation.C;
+      }
+      if (strength(next).exceeds(strength(common))) {
+        common = next;
+      } else if (next != null
+          && common != null
+          && strength(next) == strength(common)
+          && !Collation.sameOrder(common, next)) {
+        if (next.explicit()) {
+          throw mismatch(common, next).at(operand.at());
+        }
+        common = Collation.INDETERMINATE;
+      }
+    }
+    return common;
+  }
+
+  /// Which collation prevails among operands: the greatest.
+  private enum Strength {
+    NONE,
+    DEFAULT,
+    IMPLICIT,
+    CONFLICT,
+    EXPLICIT;
+
+    boolean exceeds(Strength other) {
+      return compareTo(other) > 0;
+    }
+  }
+
+  private static Strength strength(@Nullable Collation collation) {
+    if (collation == null) {
+      return Strength.NONE;
+    }
+    if (collation.explicit()) {
+      return Strength.EXPLICIT;
+    }
+    if (collation.equals(Collation.INDETERMINATE)) {
+      return Strength.CONFLICT;
+    }
+    return collation.oid() == Collation.DEFAULT_OID ? Strength.DEFAULT : Strength.IMPLICIT;
+  }
+
+  /// Returns the type of a value that is cast to a domain.
+  static SqlType ofDomain(SqlType domain, SqlType value) {
+    return strength(domain.collation()) == Strength.IMPLICIT
+            && strength(value.collation()) != Strength.EXPLICIT
+        ? domain
+        : domain.collated(value.collation());
+  }
+
+  private SqlError mismatch(Collation one, Collation other) {
+    return new SqlError(
+        SqlState.COLLATION_MISMATCH,
+        "collation mismatch between explicit collations \"%s\" and \"%s\""
+            .formatted(catalog.collationName(one.oid()), catalog.collationName(other.oid())));
+  }
+
+  /// @throws SqlError 42P21 if values of a type cannot be sorted or grouped, for lack of a
+  ///   collation
+  static void requireDeterminate(SqlType type, Position at) {
+    if (Collation.INDETERMINATE.equals(type.collation())) {
+      throw new SqlError(
+              SqlState.COLLATION_MISMATCH, "collation mismatch between implicit collations", at)
+          .withHint(
+              "You can choose the collation by applying the COLLATE clause to one or both expressions.");
+    }
+  }
+
+  /// Returns a value with a collation. If the order stays the same, so does the shape of the
+  /// expression, which then still matches indexes and `GROUP BY`.
+  static BoundExpression apply(BoundExpression value, @Nullable Collation collation) {
+    SqlType type = value.type().collated(collation);
+    boolean inPlace =
+        type.collatesLike(value.type())
+            || value instanceof BoundExpression.Constant
+            || type.equals(Types.UNKNOWN);
+    return inPlace
+        ? retyped(value, type)
+        : new BoundExpression.Relabel(value.at(), type, value.modifier(), value);
+  }
+
+  private static BoundExpression retyped(BoundExpression value, SqlType type) {
+    if (Objects.equals(type.collation(), value.type().collation())) {
+      return value;
+    }
+    Position at = value.at();
+    int modifier = value.modifier();
+    return switch (value) {
+      case BoundExpression.Constant constant ->
+          new BoundExpression.Constant(at, type, modifier, constant.value());
+      case BoundExpression.Parameter parameter ->
+          new BoundExpression.Parameter(at, type, modifier, parameter.number());
+      case BoundExpression.Column column ->
+          new BoundExpression.Column(
+              at, type, modifier, column.levelsUp(), column.index(), column.table(), column.name());
+      case BoundExpression.Call call ->
+          new BoundExpression.Call(
+              at, call.function(), type, modifier, call.arguments(), call.variadicArray());
+      case BoundExpression.Relabel relabel ->
+          new BoundExpression.Relabel(at, type, modifier, relabel.operand());
+      case BoundExpression.Subquery query ->
+          new BoundExpression.Subquery(at, type, modifier, query.kind(), query.query());
+      default -> new BoundExpression.Relabel(at, type, modifier, value);
+    };
+  }
+}

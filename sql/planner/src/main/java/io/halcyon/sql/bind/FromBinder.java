@@ -1,0 +1,369 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.bound.WholeRow;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Binds the items of `FROM` and puts their columns into a scope.
+final class FromBinder {
+  private final BindContext context;
+  private final QueryBinder queries;
+  private final Scope scope;
+  private final LockingClauses locking;
+  // Of the items before the join that this one binds the sides of; null if there are none.
+  private final @Nullable FromBinder preceding;
+  private final RowMarks marks;
+  private final boolean inOuterJoin;
+
+  /// A bound item.
+  ///
+  /// @param lateral whether it refers to the items before it, whose row is then the nearest around
+  ///   it
+  record Item(BoundQuery rows, boolean lateral) {
+    /// Returns an item that was bound with the row of the items before it around it.
+    static Item seeingPreceding(BoundQuery rows) {
+      return OuterReferences.columns(rows).isEmpty()
+          ? new Item(BoundTrees.withoutRowAround(rows), false)
+          : new Item(rows, true);
+    }
+  }
+
+  /// @param query whose `FROM` it is; null for that of a change
+  FromBinder(BindContext context, QueryBinder queries, Scope scope, @Nullable Query query) {
+    this(
+        context,
+        queries,
+        scope,
+        new LockingClauses(query == null ? List.of() : query.locking()),
+        null,
+        new RowMarks(query),
+        false);
+  }
+
+  private FromBinder(
+      BindContext context,
+      QueryBinder queries,
+      Scope scope,
+      LockingClauses locking,
+      @Nullable FromBinder preceding,
+      RowMarks marks,
+      boolean inOuterJoin) {
+    this.marks = marks;
+    this.inOuterJoin = inOuterJoin;
+    this.context = context;
+    this.queries = queries;
+    this.scope = scope;
+    this.locking = locking;
+    this.preceding = preceding;
+  }
+
+  BoundQuery bind(List<TableRef> items) {
+    BoundQuery input = bind(null, items);
+    locking.requireItemsOf(scope);
+    return input;
+  }
+
+  /// Binds items behind what the scope has already.
+  ///
+  /// @param first what that is; null if there is nothing
+  BoundQuery bind(@Nullable BoundQuery first, List<TableRef> items) {
+    @Nullable BoundQuery input = first;
+    for (TableRef item : items) {
+      Item bound = bind(item);
+      input =
+          input == null
+              ? bound.rows()
+              : JoinBinder.joined(BoundQuery.Join.Kind.INNER, input, bound, null);
+    }
+    return input == null ? new BoundQuery.SingleRow() : input;
+  }
+
+  Item bind(TableRef item) {
+    Item bound = unmarked(item);
+    boolean single = !(item instanceof TableRef.Join join) || aliasName(join.alias()) != null;
+    if (!inOuterJoin
+        || !single
+        || bound.rows() instanceof BoundQuery.Scan
+        || !marks.isUsedAsValue(scope.lastName())) {
+      return bound;
+    }
+    scope.markLast();
+    return new Item(RowMarks.marked(bound.rows(), new Position(0)), bound.lateral());
+  }
+
+  private Item unmarked(TableRef item) {
+    return switch (item) {
+      case TableRef.Relation relation -> new Item(relation(relation), false);
+      case TableRef.Subquery subquery when subquery.lateral() ->
+          Item.seeingPreceding(seeingPreceding(Clause.FROM, () -> subquery(subquery)));
+      case TableRef.Subquery subquery -> new Item(subquery(subquery), false);
+      case TableRef.Functions functions ->
+          Item.seeingPreceding(seeingPreceding(Clause.FROM_FUNCTION, () -> functions(functions)));
+      case TableRef.Join join -> join(join);
+    };
+  }
+
+  /// Binds an item that sees all items before it, also those before the joins that it is in.
+  private BoundQuery seeingPreceding(Clause clause, Supplier<BoundQuery> binding) {
+    Supplier<BoundQuery> own = () -> scope.showing(true, () -> scope.within(clause, binding));
+    return preceding == null ? own.get() : preceding.seeingPreceding(clause, own);
+  }
+
+  private Item join(TableRef.Join join) {
+    boolean lateral = !scope.isEmpty() && mayBeLateral(join);
+    Scope inner = new Scope(lateral ? scope : scope.outer());
+    boolean outer =
+        switch (join.kind()) {
+          case LEFT, RIGHT, FULL -> true;
+          case CROSS, INNER -> inOuterJoin;
+        };
+    FromBinder sides =
+        new FromBinder(context, queries, inner, locking, lateral ? this : preceding, marks, outer);
+    JoinBinder joins = new JoinBinder(context, queries, sides, inner, join);
+    Item item =
+        lateral
+            ? Item.seeingPreceding(scope.showing(false, joins::bind))
+            : new Item(joins.bind(), false);
+    TableRef.Alias alias = join.alias();
+    if (alias != null && alias.name() != null) {
+      locking.refuse(alias.name(), "a join");
+      scope.addNamed(inner, alias, alias.name());
+    } else {
+      scope.addAll(inner);
+    }
+    return item;
+  }
+
+  private static boolean mayBeLateral(TableRef item) {
+    return switch (item) {
+      case TableRef.Relation _ -> false;
+      case TableRef.Subquery subquery -> subquery.lateral();
+      case TableRef.Functions _ -> true;
+      case TableRef.Join join -> mayBeLateral(join.right()) || mayBeLateral(join.left());
+    };
+  }
+
+  private BoundQuery relation(TableRef.Relation relation) {
+    if (relation.sample() != null) {
+      throw SqlError.unsupported("TABLESAMPLE", relation.at());
+    }
+    List<String> name = relation.name().parts();
+    @Nullable String alias = aliasName(relation.alias());
+    String known = alias == null ? name.getLast() : alias;
+    if (name.size() == 1) {
+      BoundQuery common = queries.commonTable(name.getFirst(), relation.at(), scope);
+      common = common == null ? context.transitionTable(name) : common;
+      if (common != null) {
+        locking.refuse(
+            known, common instanceof BoundQuery.Given ? "a named tuplestore" : "a WITH query");
+        context.expansion.make(1 + common.columns().size(), relation.at());
+        if (common instanceof BoundQuery.CommonTable table) {
+          context.expansion.read(table.definition());
+        }
+        scope.add(known, null, named(common.columns(), relation.alias(), known));
+        if (common instanceof BoundQuery.Working working) {
+          scope.limitStar(working.declared());
+        }
+        return common;
+      }
+    }
+    @Nullable RelationDescriptor found =
+        context.view == 0
+            ? context.catalog.relation(name)
+            : context.catalog.relationOfView(context.view, name);
+    if (found == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_TABLE,
+          "relation \"" + String.join(".", name) + "\" does not exist",
+          relation.at());
+    }
+    RelationDescriptor scanned = context.systemColumns.scanned(found);
+    List<OutputColumn> columns = scanned.outputs();
+    context.expansion.make(1 + columns.size(), relation.at());
+    List<OutputColumn> named = named(columns, relation.alias(), known);
+    long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
+    scope.addTable(known, alias == null ? found.schema() : null, named, oid);
+    scope.typeRows(found.row());
+    if (columns.size() > found.columns().size()) {
+      scope.storedValuesAt(found.columns().size());
+    }
+    scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
+    RowLock lock = locking.of(known);
+    if (lock != null) {
+      context.catalog.locked(found, context.view);
+    }
+    return switch (found.kind()) {
+      case TABLE ->
+          only(
+              relation,
+              found,
+              new PolicyBinder(context, found, context.view)
+                  .read(new BoundQuery.Scan(scanned, named, lock)));
+      case VIRTUAL -> new BoundQuery.Scan(scanned, named, lock);
+      case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
+        if (lock != null) {
+          throw new SqlError(
+              SqlState.WRONG_OBJECT_TYPE,
+              "cannot lock rows in %s \"%s\""
+                  .formatted(
+                      found.kind().computed() ? "sequence" : "materialized view", found.name()));
+        }
+        yield new BoundQuery.Scan(scanned, named, null);
+      }
+      case VIEW ->
+          queries.view(
+              found.id(), locking.within(Objects.requireNonNull(found.definition()), known), named);
+    };
+  }
+
+  private BoundQuery subquery(TableRef.Subquery subquery) {
+    TableRef.@Nullable Alias alias = subquery.alias();
+    if (alias == null || alias.name() == null) {
+      boolean values = subquery.query().body() instanceof Query.Values;
+      throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              (values ? "VALUES" : "subquery") + " in FROM must have an alias",
+              subquery.at())
+          .withHint(
+              values
+                  ? "For example, FROM (VALUES ...) [AS] foo."
+                  : "For example, FROM (SELECT ...) [AS] foo.");
+    }
+    Query query = locking.within(subquery.query(), alias.name());
+    BoundQuery bound = queries.query(query, subquery.lateral() ? scope : scope.outer());
+    List<OutputColumn> named = named(bound.columns(), alias, alias.name());
+    scope.add(alias.name(), null, named);
+    return bound;
+  }
+
+  private BoundQuery functions(TableRef.Functions functions) {
+    TableRef.@Nullable Alias alias = functions.alias();
+
+    ExpressionBinder expressions =
+        new ExpressionBinder(context, new Scope(scope), Clause.FROM_FUNCTION, queries);
+
+    List<BoundExpression> calls = new ArrayList<>();
+    List<OutputColumn> columns = new ArrayList<>();
+    String name = ColumnNames.of(functions.items().getFirst().call());
+    List<TableRef.FunctionItem> items = apart(ColumnDefinitions.items(functions));
+    for (TableRef.FunctionItem item : items) {
+      BoundExpression call = expressions.bind(item.call());
+      call = ColumnDefinitions.applied(call, item.columns(), context.types);
+      calls.add(call);
+      @Nullable String single = items.size() == 1 ? aliasName(alias) : null;
+      String columnName = single == null ? ColumnNames.of(item.call()) : single;
+      columns.addAll(columnsOf(call, columnName, item.call()));
+    }
+    if (functions.ordinality()) {
+      columns.add(new OutputColumn("ordinality", Types.INT8, -1));
+    }
+    String known = alias == null || alias.name() == null ? name : alias.name();
+    locking.refuse(known, "a function");
+    List<OutputColumn> named = named(columns, alias, known);
+    boolean value =
+        named.size() == 1 && !(calls.getFirst().type().details() instanceof TypeDetails.Fields);
+    scope.add(known, null, named, value ? Scope.Shape.VALUE : Scope.Shape.ROW);
+    scope.typeRows(
+        calls.size() > 1 || functions.ordinality() ? null : WholeRow.of(calls.getFirst().type()));
+    return new BoundQuery.FunctionScan(named, List.copyOf(calls), functions.ordinality());
+  }
+
+  /// `unnest` of several arrays is one of each, side by side.
+  private static List<TableRef.FunctionItem> apart(List<TableRef.FunctionItem> items) {
+    List<TableRef.FunctionItem> apart = new ArrayList<>();
+    for (TableRef.FunctionItem item : items) {
+      if (item.call() instanceof Expression.Call call
+          && call.function().last().equals("unnest")
+          && call.arguments().values().size() > 1
+          && item.columns().isEmpty()) {
+        for (Expression array : call.arguments().values()) {
+          Expression.Arguments one =
+              new Expression.Arguments(
+                  call.arguments().quantifier(), List.of(array), false, List.of(), false);
+          apart.add(
+              new TableRef.FunctionItem(
+                  new Expression.Call(call.at(), call.function(), one, null, null), List.of()));
+        }
+      } else {
+        apart.add(item);
+      }
+    }
+    return apart;
+  }
+
+  private static List<OutputColumn> columnsOf(
+      BoundExpression call, String name, Expression written) {
+    if (call.type().details() instanceof TypeDetails.Fields) {
+      return OutputColumn.fieldsOf(call.type());
+    }
+    if (call instanceof BoundExpression.Call bound) {
+      List<Function.Output> outputs = bound.function().outputs();
+      if (outputs.size() == 1) {
+        return List.of(new OutputColumn(outputs.getFirst().name(), call.type(), -1));
+      }
+    }
+    if (call.type().equals(Types.RECORD)) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "a column definition list is required for functions returning \"record\"",
+          written.at());
+    }
+    return List.of(new OutputColumn(name, call.type(), call.modifier()));
+  }
+
+  static @Nullable String aliasName(TableRef.@Nullable Alias alias) {
+    return alias == null ? null : alias.name();
+  }
+
+  /// Gives columns the names of an alias.
+  static List<OutputColumn> named(
+      List<OutputColumn> columns, TableRef.@Nullable Alias alias, String table) {
+    if (alias == null || alias.columns().isEmpty()) {
+      return columns;
+    }
+    int[] shown =
+        IntStream.range(0, columns.size()).filter(i -> !columns.get(i).name().isEmpty()).toArray();
+    if (alias.columns().size() > shown.length) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "table \"%s\" has %d columns available but %d columns specified"
+              .formatted(table, shown.length, alias.columns().size()));
+    }
+    List<OutputColumn> named = new ArrayList<>(columns);
+    for (int i = 0; i < alias.columns().size(); i++) {
+      OutputColumn column = columns.get(shown[i]);
+      named.set(
+          shown[i], new OutputColumn(alias.columns().get(i), column.type(), column.modifier()));
+    }
+    return List.copyOf(named);
+  }
+
+  /// Applies `ONLY`, if it is written: a partitioned table has no rows of its own.
+  static BoundQuery only(TableRef.Relation written, RelationDescriptor table, BoundQuery rows) {
+    return written.only() && table.partitioned()
+        ? new BoundQuery.Filter(
+            rows, new BoundExpression.Constant(written.at(), Types.BOOL, -1, false))
+        : rows;
+  }
+}

@@ -1,0 +1,169 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Maps;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.InnerRewriting;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Parts expressions over groups into what a group gives (keys and aggregates) and what is made of
+/// that (PostgreSQL's manual, 7.2.3).
+final class Grouping {
+  private static final String UNGROUPED =
+      "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function";
+
+  private final BoundQuery input;
+  private final List<BoundExpression> keys;
+  private final List<List<Integer>> sets;
+  private final List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
+  private final IdentityHashMap<BoundExpression.Aggregate, Integer> places = Maps.fewByIdentity();
+  private final List<List<Integer>> groupings = new ArrayList<>();
+
+  /// @param input what is grouped
+  /// @param sets of keys, by number; one if all rows are grouped by the same keys
+  Grouping(BoundQuery input, List<BoundExpression> keys, List<List<Integer>> sets) {
+    this.input = input;
+    this.keys = new ArrayList<>(keys);
+    this.sets = sets;
+  }
+
+  /// Returns expressions over the groups' columns.
+  List<BoundExpression> rewrite(List<BoundExpression> expressions) {
+    // Where the columns are is known when it is known how many there are: so twice.
+    expressions.forEach(this::rewrite);
+    return expressions.stream().map(this::rewrite).toList();
+  }
+
+  private BoundExpression rewrite(BoundExpression expression) {
+    int key = keys.indexOf(expression);
+    if (key >= 0) {
+      return column(expression, key);
+    }
+    if (expression instanceof BoundExpression.Aggregate aggregate) {
+      aggregate.direct().forEach(this::requireGrouped);
+      int index =
+          Repeatable.is(aggregate)
+              ? aggregates.indexOf(aggregate)
+              : places.getOrDefault(aggregate, -1);
+      if (index < 0) {
+        index = aggregates.size();
+        aggregates.add(aggregate);
+        places.put(aggregate, index);
+      }
+      return column(aggregate, keys.size() + index);
+    }
+    if (expression instanceof BoundExpression.GroupingCall call) {
+      return grouping(call);
+    }
+    if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      return dependent(column, UNGROUPED);
+    }
+    if (expression instanceof BoundExpression.Subquery subquery) {
+      return InnerRewriting.rewrite(subquery, this::fromWithin);
+    }
+    return BoundTrees.replaceChildren(expression, this::rewrite);
+  }
+
+  /// Returns what a column is that is no key, but the same for all rows of a group.
+  private BoundExpression dependent(BoundExpression.Column column, String otherwise) {
+    if (sets.size() == 1 && FunctionalDependence.holds(input, keys, column.index())) {
+      // One more key, which makes no more groups.
+      keys.add(column);
+      return column(column, keys.size() - 1);
+    }
+    throw ungrouped(column, otherwise);
+  }
+
+  /// Returns what a subquery sees of the groups, in the place of what it saw of their rows; null if
+  /// an expression looks at neither.
+  private @Nullable BoundExpression fromWithin(BoundExpression expression, int levels) {
+    if (expression instanceof BoundExpression.OuterAggregate outer && outer.levelsUp() == levels) {
+      return BoundTrees.raise(rewrite(outer.aggregate()), levels);
+    }
+    if (!(expression instanceof BoundExpression.Column column) || column.levelsUp() != levels) {
+      return null;
+    }
+    BoundExpression.Column own = (BoundExpression.Column) BoundTrees.raise(column, -levels);
+    int key = keys.indexOf(own);
+    BoundExpression seen =
+        key >= 0
+            ? column(own, key)
+            : dependent(own, "subquery uses ungrouped column \"%s\" from outer query");
+    return BoundTrees.raise(seen, levels);
+  }
+
+  private BoundExpression grouping(BoundExpression.GroupingCall call) {
+    List<Integer> asked = new ArrayList<>();
+    for (BoundExpression key : call.keys()) {
+      if (!keys.contains(key)) {
+        throw new SqlError(
+            SqlState.GROUPING_ERROR,
+            "arguments to GROUPING must be grouping expressions of the associated query level",
+            BoundTrees.start(key));
+      }
+      asked.add(keys.indexOf(key));
+    }
+    if (sets.size() == 1) {
+      return new BoundExpression.Constant(call.at(), Types.INT4, -1, 0);
+    }
+    if (!groupings.contains(asked)) {
+      groupings.add(asked);
+    }
+    return column(call, keys.size() + aggregates.size() + groupings.indexOf(asked));
+  }
+
+  private static SqlError ungrouped(BoundExpression.Column column, String words) {
+    String name = column.table().isEmpty() ? column.name() : column.table() + "." + column.name();
+    return new SqlError(SqlState.GROUPING_ERROR, words.formatted(name), column.at());
+  }
+
+  /// What an ordered-set aggregate is given directly must not vary within a group; that it may be a
+  /// key is left to the executor.
+  private void requireGrouped(BoundExpression direct) {
+    if (direct instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      if (keys.contains(direct)) {
+        throw SqlError.unsupported("a column as direct argument", direct.at());
+      }
+      throw ungrouped(column, UNGROUPED)
+          .withDetail(
+              "Direct arguments of an ordered-set aggregate must use only grouped columns.");
+    }
+    BoundTrees.children(direct).forEach(this::requireGrouped);
+  }
+
+  private static BoundExpression column(BoundExpression of, int index) {
+    return new BoundExpression.Column(of.at(), of.type(), of.modifier(), 0, index, "", "");
+  }
+
+  /// Returns the groups of the rows of `input`; called after everything is rewritten.
+  BoundQuery over() {
+    List<OutputColumn> columns = new ArrayList<>();
+    for (BoundExpression key : keys) {
+      columns.add(new OutputColumn("", key.type(), key.modifier()));
+    }
+    for (BoundExpression.Aggregate aggregate : aggregates) {
+      columns.add(new OutputColumn("", aggregate.type(), aggregate.modifier()));
+    }
+    if (sets.size() == 1) {
+      return new BoundQuery.Group(
+          input, List.copyOf(columns), List.copyOf(keys), List.copyOf(aggregates));
+    }
+    groupings.forEach(_ -> columns.add(new OutputColumn("", Types.INT4, -1)));
+    return new BoundQuery.GroupingSets(
+        input,
+        List.copyOf(columns),
+        List.copyOf(keys),
+        sets,
+        List.copyOf(aggregates),
+        List.copyOf(groupings));
+  }
+}

@@ -1,0 +1,109 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `FOR UPDATE` and its kin of one query: which of its `FROM` items they lock, and how. Immutable.
+record LockingClauses(List<Query.Locking> clauses) {
+
+  /// Returns how the rows of an item are locked; null if they are not.
+  @Nullable RowLock of(String item) {
+    RowLock found = null;
+    for (Query.Locking clause : clauses) {
+      if (means(clause, item)) {
+        found = found == null ? rowLock(clause) : both(found, rowLock(clause));
+      }
+    }
+    return found;
+  }
+
+  /// Of several clauses the strongest counts; `NOWAIT` goes before `SKIP LOCKED`, and that before
+  /// waiting.
+  private static RowLock both(RowLock one, RowLock other) {
+    LockStrength strength = Collections.max(List.of(one.strength(), other.strength()));
+    boolean first = one.policy() == LockWait.NOWAIT || other.policy() == LockWait.WAIT;
+    return new RowLock(strength, first ? one.policy() : other.policy(), false);
+  }
+
+  /// Returns the query of an item, a subquery's or a view's, as one that locks all its own items if
+  /// the item is to be locked.
+  Query within(Query query, String item) {
+    if (of(item) == null || query.body() instanceof Query.Values) {
+      return query;
+    }
+    List<Query.Locking> all = new ArrayList<>(query.locking());
+    for (Query.Locking clause : clauses) {
+      if (means(clause, item)) {
+        all.add(new Query.Locking(clause.at(), clause.strength(), List.of(), clause.waiting()));
+      }
+    }
+    return new Query(query.at(), query.with(), query.body(), query.orderBy(), query.limit(), all);
+  }
+
+  /// Refuses to be asked by name for rows that are not stored.
+  ///
+  /// @param kind what the item is
+  void refuse(String item, String kind) {
+    for (Query.Locking clause : clauses) {
+      for (QualifiedName table : clause.tables()) {
+        if (table.last().equals(item)) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "%s cannot be applied to %s".formatted(words(clause), kind),
+              table.at());
+        }
+      }
+    }
+  }
+
+  static String words(Query.Locking clause) {
+    return "FOR " + clause.strength().name().replace('_', ' ');
+  }
+
+  /// Requires that there are the items which the clauses name.
+  void requireItemsOf(Scope scope) {
+    for (Query.Locking clause : clauses) {
+      for (QualifiedName table : clause.tables()) {
+        if (!scope.hasSource(table.last())) {
+          throw new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "relation \"%s\" in %s clause not found in FROM clause"
+                  .formatted(table.last(), words(clause)),
+              table.at());
+        }
+      }
+    }
+  }
+
+  private static boolean means(Query.Locking clause, String item) {
+    return clause.tables().isEmpty()
+        || Lists.any(clause.tables(), each -> each.last().equals(item));
+  }
+
+  private static RowLock rowLock(Query.Locking lock) {
+    LockStrength strength =
+        switch (lock.strength()) {
+          case UPDATE -> LockStrength.UPDATE;
+          case NO_KEY_UPDATE -> LockStrength.NO_KEY_UPDATE;
+          case SHARE -> LockStrength.SHARE;
+          case KEY_SHARE -> LockStrength.KEY_SHARE;
+        };
+    LockWait policy =
+        switch (lock.waiting()) {
+          case BLOCK -> LockWait.WAIT;
+          case NOWAIT -> LockWait.NOWAIT;
+          case SKIP_LOCKED -> LockWait.SKIP;
+        };
+    return new RowLock(strength, policy, false);
+  }
+}

@@ -1,0 +1,235 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.OperatorName;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CandidateChoice;
+import io.halcyon.sql.function.CandidateChoice.Candidate;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds operators and makes calls of them (PostgreSQL's manual, 10.2).
+final class OperatorBinder {
+  private final Catalog catalog;
+  private final Coercion coercion;
+  private final BiConsumer<Function, Position> listener;
+
+  /// @param listener is told which function each operator calls
+  OperatorBinder(Catalog catalog, Coercion coercion, BiConsumer<Function, Position> listener) {
+    this.listener = listener;
+    this.catalog = catalog;
+    this.coercion = coercion;
+  }
+
+  /// An operator with the types that its operands are converted to.
+  record Resolved(Operator operator, Function function, List<SqlType> arguments, SqlType result) {}
+
+  /// Makes `left operator right`, or `operator right` if there is no left.
+  BoundExpression call(
+      OperatorName name, @Nullable BoundExpression left, BoundExpression right, Position at) {
+    List<BoundExpression> operands = left == null ? List.of(right) : List.of(left, right);
+    Resolved resolved = resolve(name, operands, at);
+    List<BoundExpression> arguments = arguments(resolved, operands);
+    return new BoundExpression.Call(
+        at,
+        resolved.function(),
+        coercion.collations.derived(resolved.result(), arguments),
+        -1,
+        arguments,
+        false);
+  }
+
+  /// Returns operands with the types and the collation that an operator takes.
+  List<BoundExpression> arguments(Resolved resolved, List<BoundExpression> operands) {
+    List<BoundExpression> arguments = new ArrayList<>();
+    for (int i = 0; i < operands.size(); i++) {
+      arguments.add(coercion.implicit(operands.get(i), resolved.arguments().get(i)));
+    }
+    return coercion.collations.arguments(resolved.function(), List.copyOf(arguments));
+  }
+
+  Resolved resolve(OperatorName name, List<BoundExpression> operands, Position at) {
+    return resolveTypes(name, operands.stream().map(BoundExpression::type).toList(), at);
+  }
+
+  Resolved resolveTypes(OperatorName name, List<SqlType> types, Position at) {
+    Operator operator = find(name, types, at);
+    List<SqlType> declared =
+        operator.left() == null
+            ? List.of(operator.right())
+            : List.of(operator.left(), operator.right());
+    @Nullable Function function = Functions.find(operator.function());
+    if (function == null) {
+      throw SqlError.unsupported("operator " + described(name.symbol(), types), at);
+    }
+    listener.accept(function, at);
+    return switch (Polymorphism.solve(types, declared, operator.result())) {
+      case Polymorphism.Solution(List<SqlType> arguments, SqlType result) ->
+          new Resolved(operator, function, arguments, result);
+      case Polymorphism.Failure failure -> throw CallBinder.polymorphicError(failure, at);
+      case Record other -> throw new IllegalStateException("unexpected " + other);
+    };
+  }
+
+  private Operator find(OperatorName name, List<SqlType> types, Position at) {
+    boolean prefix = types.size() == 1;
+    // A stored text may name the schema that an extension was in when it was written.
+    boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
+    if (!name.schema().isEmpty() && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
+      throw new SqlError(
+          SqlState.INVALID_SCHEMA_NAME,
+          "schema \"" + name.schema().getFirst() + "\" does not exist",
+          at);
+    }
+    List<Operator> candidates =
+        plausible(catalog.operators(name.schema(), name.symbol(), prefix), types);
+    @Nullable Operator exact =
+        prefix ? exact(candidates, types) : exactAssumingAlike(candidates, types);
+    if (exact != null) {
+      return exact;
+    }
+    List<Candidate<Operator>> all = new ArrayList<>();
+    for (Operator operator : candidates) {
+      List<SqlType> arguments =
+          operator.left() == null
+              ? List.of(operator.right())
+              : List.of(operator.left(), operator.right());
+      all.add(new Candidate<>(operator, arguments));
+    }
+    List<Candidate<Operator>> matching = CandidateChoice.matching(types, all);
+    if (matching.size() == 1) {
+      return matching.getFirst().target();
+    }
+    @Nullable Candidate<Operator> best =
+        matching.isEmpty() ? null : CandidateChoice.best(types, matching);
+    if (best == null) {
+      throw notFound(name.symbol(), types, matching.size() > 1, at);
+    }
+    return best.target();
+  }
+
+  /// `hstore` is always there, and must not make the operators of `jsonb` ambiguous for literals.
+  private static List<Operator> plausible(List<Operator> all, List<SqlType> types) {
+    if (!types.contains(Types.UNKNOWN) || types.contains(Types.HSTORE)) {
+      return all;
+    }
+    List<Operator> others = Lists.filter(all, each -> !Types.HSTORE.equals(each.left()));
+    return others.isEmpty() ? all : others;
+  }
+
+  private static @Nullable Operator exact(List<Operator> candidates, List<SqlType> types) {
+    for (Operator operator : candidates) {
+      boolean leftFits =
+          operator.left() == null
+              || (types.size() == 2 && operator.left().equals(types.getFirst()));
+      if (leftFits && operator.right().equals(types.getLast())) {
+        return operator;
+      }
+    }
+    return null;
+  }
+
+  /// An unknown operand is first taken to be of the other's type.
+  private static @Nullable Operator exactAssumingAlike(
+      List<Operator> candidates, List<SqlType> types) {
+    SqlType left = types.getFirst();
+    SqlType right = types.getLast();
+    if (left.equals(Types.UNKNOWN) && !right.equals(Types.UNKNOWN)) {
+      left = right;
+    } else if (right.equals(Types.UNKNOWN) && !left.equals(Types.UNKNOWN)) {
+      right = left;
+    }
+    return exact(candidates, List.of(left, right));
+  }
+
+  private static String described(String symbol, List<SqlType> types) {
+    return types.size() == 1
+        ? symbol + " " + types.getFirst()
+        : types.getFirst() + " " + symbol + " " + types.getLast();
+  }
+
+  private static SqlError notFound(
+      String symbol, List<SqlType> types, boolean ambiguous, Position at) {
+    if (ambiguous) {
+      return new SqlError(
+              SqlState.AMBIGUOUS_FUNCTION,
+              "operator is not unique: " + described(symbol, types),
+              at)
+          .withHint(
+              "Could not choose a best candidate operator. "
+                  + "You might need to add explicit type casts.");
+    }
+    return new SqlError(
+            SqlState.UNDEFINED_FUNCTION, "operator does not exist: " + described(symbol, types), at)
+        .withHint(
+            types.size() == 1
+                ? "No operator matches the given name and argument type. "
+                    + "You might need to add an explicit type cast."
+                : "No operator matches the given name and argument types. "
+                    + "You might need to add explicit type casts.");
+  }
+
+  /// Makes `left operator ANY|ALL (array)` (PostgreSQL's manual, 9.24.3). The operator is the one
+  /// that `left operator element` would call.
+  BoundExpression quantified(
+      OperatorName name, BoundExpression left, BoundExpression array, boolean all, Position at) {
+    BoundExpression element =
+        new BoundExpression.Placeholder(at, elementOf(array, at), -1, Coercion.SLOT);
+    BoundExpression.Call each = predicate(call(name, left, element, at));
+    SqlType compared = each.arguments().getLast().type();
+    BoundExpression elements =
+        compared.equals(element.type()) ? array : coercion.implicit(array, arrayOf(compared, at));
+    return new BoundExpression.QuantifiedArray(
+        at,
+        each.function(),
+        all,
+        each.arguments().getFirst(),
+        Collations.apply(elements, compared.collation()));
+  }
+
+  /// The elements of an untyped literal are untyped.
+  private static SqlType elementOf(BoundExpression array, Position at) {
+    SqlType type = array.type();
+    if (type.isArray() || Types.isVector(type)) {
+      return Types.elementOf(type);
+    }
+    if (type.equals(Types.UNKNOWN)) {
+      return type;
+    }
+    throw unfitForArray("array on right side", at);
+  }
+
+  private static SqlType arrayOf(SqlType element, Position at) {
+    SqlType array = Types.arrayOf(element);
+    if (array == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);
+    }
+    return array;
+  }
+
+  /// No operator returns a set.
+  private static BoundExpression.Call predicate(BoundExpression comparison) {
+    if (comparison instanceof BoundExpression.Call call && call.type().equals(Types.BOOL)) {
+      return call;
+    }
+    throw unfitForArray("operator to yield boolean", comparison.at());
+  }
+
+  private static SqlError unfitForArray(String needed, Position at) {
+    return new SqlError(SqlState.WRONG_OBJECT_TYPE, "op ANY/ALL (array) requires " + needed, at);
+  }
+}

@@ -1,0 +1,374 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Binds queries: the entrance of the package. One binder binds one statement; not thread-safe.
+public final class QueryBinder {
+  private final BindContext context;
+  private CommonTables commonTables = CommonTables.NONE;
+  // Whether what is being bound stands within a statement, rather than being one.
+  private boolean inside;
+
+  QueryBinder(BindContext context) {
+    this.context = context;
+  }
+
+  /// A bound statement.
+  ///
+  /// @param changes what its `WITH` changes, in the order of the text
+  /// @param parameters the types of its parameters
+  public record Bound(
+      BoundQuery query, List<BoundQuery.Changed> changes, List<SqlType> parameters) {}
+
+  /// Binds a query without parameters, as the simple protocol sends it.
+  ///
+  /// @throws SqlError if it means nothing
+  public static BoundQuery bind(Query query, Catalog catalog, SessionContext session) {
+    return bind(query, catalog, session, (_, _) -> {});
+  }
+
+  /// @param literals is told what those of its own text are read as
+  public static BoundQuery bind(
+      Query query,
+      Catalog catalog,
+      SessionContext session,
+      BiConsumer<String, BoundExpression.Constant> literals) {
+    return SystemColumns.asNeeded(system -> {
+      BindContext context = new BindContext(catalog, session, List.of(), true);
+      context.systemColumns = system;
+      context.coercion.onLiteral((written, meant) -> {
+        if (context.view == 0) {
+          literals.accept(written, meant);
+        }
+      });
+      return new QueryBinder(context).query(query, null);
+    });
+  }
+
+  /// Binds a query with parameters, and finds the types of those that are not declared.
+  ///
+  /// @param targets what changes within its `WITH` must know of a table; null if there may be none
+  /// @param declared types of the first parameters; `unknown` where they are to be found
+  /// @throws SqlError if it means nothing
+  public static Bound prepare(
+      Query query,
+      Catalog catalog,
+      @Nullable Function<RelationDescriptor, Target> targets,
+      SessionContext session,
+      List<SqlType> declared) {
+    return SystemColumns.asNeeded(system -> {
+      BindContext context = new BindContext(catalog, session, declared, false, targets);
+      context.systemColumns = system;
+      BoundQuery bound = new QueryBinder(context).query(query, null);
+      return new Bound(bound, List.copyOf(context.changed), context.parameters.decided());
+    });
+  }
+
+  /// Binds a query inside of another, or the outermost.
+  BoundQuery query(Query query, @Nullable Scope outer) {
+    return with(query.with(), outer, () -> body(query, outer));
+  }
+
+  /// Binds the query of an `INSERT`, or a side of a set operation.
+  ///
+  /// @param unknowns what becomes of literals and parameters in its select list whose type nothing
+  ///   else says; where there is `DISTINCT` or a set operation, they are text
+  BoundQuery typed(Query query, @Nullable Scope outer, SelectBinder.Unknowns unknowns) {
+    return with(
+        query.with(),
+        outer,
+        () ->
+            query.body() instanceof Query.Select select && !select.distinct().distinct()
+                ? new SelectBinder(context, this, new Scope(outer), select, unknowns)
+                    .bind(query, select)
+                : body(query, outer));
+  }
+
+  /// Binds something within which the tables of a `WITH` are known.
+  <T> T with(Query.@Nullable With with, @Nullable Scope outer, Supplier<T> body) {
+    CommonTables before = commonTables;
+    boolean outermost = !inside;
+    inside = true;
+    try {
+      if (with != null) {
+        commonTables = new WithBinder(this, context, outer).bind(with, commonTables, outermost);
+      }
+      return body.get();
+    } finally {
+      commonTables = before;
+      inside = !outermost;
+    }
+  }
+
+  /// Binds something within which other tables are known.
+  <T> T knowing(CommonTables tables, Supplier<T> body) {
+    CommonTables before = commonTables;
+    try {
+      commonTables = tables;
+      return body.get();
+    } finally {
+      commonTables = before;
+    }
+  }
+
+  /// Binds something that stands in a construct where no recursive query may refer to itself.
+  <T> T enclosed(CommonTables.Enclosure construct, Supplier<T> body) {
+    return knowing(commonTables.within(construct), body);
+  }
+
+  private BoundQuery body(Query query, @Nullable Scope outer) {
+    return switch (query.body()) {
+      case Query.Select select -> select(query, select, outer);
+      case Query.Table table -> select(query, allOf(table.relation(), table.at()), outer);
+      case Query.Values values when query.orderBy().isEmpty() || !query.locking().isEmpty() ->
+          ordered(query, rows(values, new Scope(outer)), outer);
+      case Query.Values values -> {
+        Query list = new Query(values.at(), null, values, List.of(), null, List.of());
+        TableRef.Alias name = new TableRef.Alias("*VALUES*", List.of(), List.of());
+        TableRef item = new TableRef.Subquery(values.at(), false, list, name);
+        yield select(query, allOf(item, values.at()), outer);
+      }
+      case Query.SetOperation operation ->
+          ordered(query, new SetBinder(this, context, outer).bind(operation), outer);
+    };
+  }
+
+  private BoundQuery select(Query query, Query.Select select, @Nullable Scope outer) {
+    return new SelectBinder(context, this, new Scope(outer), select).bind(query, select);
+  }
+
+  /// Returns `SELECT * FROM item`.
+  private static Query.Select allOf(TableRef item, Position at) {
+    Query.Item star = new Query.Item(at, new Expression.ColumnRef(at, List.of(), true), null);
+    return new Query.Select(
+        at,
+        Query.Distinct.NONE,
+        List.of(star),
+        null,
+        List.of(item),
+        null,
+        null,
+        null,
+        null,
+        List.of());
+  }
+
+  /// Returns the table of a `WITH` that a name means; null if none does.
+  @Nullable BoundQuery commonTable(String name, Position at, Scope scope) {
+    return commonTables.find(name, at, scope);
+  }
+
+  /// Binds a view's query in its place: it knows nothing of what surrounds it.
+  BoundQuery view(long id, Query definition, List<OutputColumn> columns) {
+    BoundQuery bound = withinView(id, () -> query(definition, null));
+    List<BoundExpression> expressions = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      OutputColumn column = bound.columns().get(i);
+      expressions.add(
+          new BoundExpression.Column(
+              definition.at(), column.type(), column.modifier(), 0, i, "", column.name()));
+    }
+    BoundQuery rows = context.catalog.isBarrier(id) ? new BoundQuery.Barrier(bound) : bound;
+    return new BoundQuery.Project(rows, columns, expressions);
+  }
+
+  /// Binds a part of a view's query.
+  <T> T withinView(long id, Supplier<T> part) {
+    long around = context.view;
+    context.view = id;
+    T bound = knowing(CommonTables.NONE, part);
+    context.view = around;
+    return bound;
+  }
+
+  /// Puts `ORDER BY` and `LIMIT` on rows whose columns alone may be named.
+  BoundQuery ordered(Query query, BoundQuery rows, @Nullable Scope outer) {
+    if (!query.locking().isEmpty()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          LockingClauses.words(query.locking().getFirst())
+              + (query.body() instanceof Query.Values
+                  ? " cannot be applied to VALUES"
+                  : " is not allowed with UNION/INTERSECT/EXCEPT"));
+    }
+    BoundQuery sorted = rows;
+    if (!query.orderBy().isEmpty()) {
+      Scope scope = new Scope(outer);
+      scope.add("", null, rows.columns());
+      List<SortKey> keys =
+          Lists.map(
+              query.orderBy(),
+              item ->
+                  SortKeys.of(item, orderKey(item.expression(), rows, scope), context.coercion));
+      sorted = new BoundQuery.Sort(rows, keys, rows.columns());
+    }
+    return query.limit() == null ? sorted : limit(sorted, query.limit(), new Scope(outer));
+  }
+
+  private BoundExpression orderKey(Expression written, BoundQuery rows, Scope scope) {
+    List<OutputColumn> columns = rows.columns();
+    int index = SelectList.position(written, Clause.ORDER_BY, columns.size());
+    if (written instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
+        && !star
+        && parts.size() == 1) {
+      List<String> names = Lists.map(columns, OutputColumn::name);
+      index = names.indexOf(parts.getFirst());
+      if (index != names.lastIndexOf(parts.getFirst()) && !at.stored()) {
+        throw SelectList.ambiguous(Clause.ORDER_BY, parts.getFirst(), at);
+      }
+    }
+    if (index < 0) {
+      BoundExpression key =
+          new ExpressionBinder(context, scope, Clause.ORDER_BY, this).bind(written);
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "invalid UNION/INTERSECT/EXCEPT ORDER BY clause",
+              BoundTrees.start(key))
+          .withDetail("Only result column names can be used, not expressions or functions.")
+          .withHint(
+              "Add the expression/function to every SELECT, or move the UNION into a FROM clause.");
+    }
+    OutputColumn column = columns.get(index);
+    return new BoundExpression.Column(
+        written.at(), column.type(), column.modifier(), 0, index, "", column.name());
+  }
+
+  /// Binds the rows of `VALUES` and brings each column to a common type.
+  private BoundQuery rows(Query.Values values, Scope scope) {
+    ExpressionBinder expressions = new ExpressionBinder(context, scope, Clause.VALUES, this);
+    List<List<BoundExpression>> rows = new ArrayList<>();
+    List<List<Expression>> written = expressions.spread(values);
+    int width = written.getFirst().size();
+    Limits.requireSelectList(width, values.at());
+    for (List<Expression> row : written) {
+      if (row.size() != width) {
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR, "VALUES lists must all be the same length", row.getFirst().at());
+      }
+      rows.add(expressions.bindAll(row));
+    }
+    List<OutputColumn> columns = new ArrayList<>();
+    List<List<BoundExpression>> byColumn = new ArrayList<>();
+    for (int column = 0; column < width; column++) {
+      List<BoundExpression> cells = new ArrayList<>();
+      for (List<BoundExpression> row : rows) {
+        cells.add(row.get(column));
+      }
+      SqlType common = context.coercion.commonType(cells, "VALUES");
+      List<BoundExpression> converted = context.coercion.allToCommon(cells, common, "VALUES");
+      byColumn.add(converted);
+      columns.add(
+          new OutputColumn("column" + (column + 1), common, Coercion.commonModifier(converted)));
+    }
+    List<List<BoundExpression>> converted = new ArrayList<>();
+    for (int row = 0; row < rows.size(); row++) {
+      int index = row;
+      converted.add(byColumn.stream().map(cells -> cells.get(index)).toList());
+    }
+    return new BoundQuery.Rows(List.copyOf(columns), List.copyOf(converted));
+  }
+
+  /// Puts `LIMIT` and `OFFSET` on rows.
+  BoundQuery limit(BoundQuery input, Query.Limit limit, Scope scope) {
+    @Nullable BoundExpression count = bound(limit.count(), Clause.LIMIT, scope);
+    @Nullable BoundExpression offset = bound(limit.offset(), Clause.OFFSET, scope);
+    return limit.withTies()
+        ? new Ties(context).first(input, Objects.requireNonNull(count), offset)
+        : new BoundQuery.Limit(input, count, offset);
+  }
+
+  private @Nullable BoundExpression bound(
+      @Nullable Expression expression, Clause clause, Scope scope) {
+    if (expression == null) {
+      return null;
+    }
+    BoundExpression bound = new ExpressionBinder(context, scope, clause, this).bind(expression);
+    if (bound instanceof BoundExpression.Constant(var at, _, _, Integer rows)) {
+      // A constant still, so that the planner knows how many rows there may be.
+      return new BoundExpression.Constant(at, Types.INT8, -1, rows.longValue());
+    }
+    BoundExpression converted = context.coercion.assignable(bound, Types.INT8, clause.words());
+    if (BoundTrees.hasColumns(converted)) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "argument of " + clause.words() + " must not contain variables",
+          firstColumn(converted));
+    }
+    return converted;
+  }
+
+  static Position firstColumn(BoundExpression expression) {
+    if (expression instanceof BoundExpression.Column) {
+      return expression.at();
+    }
+    return BoundTrees.children(expression).stream()
+        .filter(BoundTrees::hasColumns)
+        .map(QueryBinder::firstColumn)
+        .min(Comparator.comparingInt(Position::offset))
+        .orElse(expression.at());
+  }
+
+  /// Binds a query within an expression.
+  BoundQuery subquery(Query query, Scope scope) {
+    return enclosed(CommonTables.Enclosure.SUBQUERY, () -> query(query, scope));
+  }
+
+  BoundExpression.Subquery scalar(Query query, Scope scope, Position at) {
+    BoundQuery bound = subquery(query, scope);
+    OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);
+    return new BoundExpression.Subquery(
+        at, column.type(), column.modifier(), BoundExpression.Subquery.SubqueryKind.SCALAR, bound);
+  }
+
+  BoundExpression.Subquery exists(Query query, Scope scope, Position at) {
+    return new BoundExpression.Subquery(
+        at, Types.BOOL, -1, BoundExpression.Subquery.SubqueryKind.EXISTS, subquery(query, scope));
+  }
+
+  /// @param list whether arrays stay what they are, rather than become parts of one array
+  BoundExpression.Subquery array(Query query, Scope scope, boolean list, Position at) {
+    BoundQuery bound = subquery(query, scope);
+    OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);
+    SqlType element = column.type();
+    @Nullable SqlType array =
+        !element.isArray() ? Types.arrayOf(element) : list ? Types.listOf(element) : element;
+    if (array == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);
+    }
+    return new BoundExpression.Subquery(
+        at, array, column.modifier(), BoundExpression.Subquery.SubqueryKind.ARRAY, bound);
+  }
+
+  private static OutputColumn onlyColumn(BoundQuery query, String message, Position at) {
+    if (query.columns().size() != 1) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, message, at);
+    }
+    return query.columns().getFirst();
+  }
+}

@@ -1,0 +1,74 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Which functions the calls and operators of one text mean, by their places in it. Views that it
+/// reads are left out.
+public final class Resolutions {
+  private final Map<Integer, List<Function>> byOffset = new HashMap<>();
+
+  private Resolutions() {}
+
+  public static Resolutions of(Query query, Catalog catalog, SessionContext session) {
+    BindContext context = new BindContext(catalog, session, List.of(), true);
+    return of(context, () -> new QueryBinder(context).query(query, null));
+  }
+
+  static Resolutions of(BindContext context, Supplier<?> binding) {
+    Resolutions found = new Resolutions();
+    context.resolutions = found;
+    context.systemColumns = new SystemColumns(true);
+    try {
+      var _ = binding.get();
+    } catch (SqlError meansNothingToThisReader) {
+      // As when it names a relation off his path. Its text must still be shown, or nothing could
+      // be dumped: what has been resolved so far counts.
+      return found;
+    }
+    return found;
+  }
+
+  void add(Function function, Position at) {
+    byOffset.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(function);
+  }
+
+  /// Returns the extension that has all that is called at a place; null if there is none.
+  public @Nullable Extension extensionAt(Position at) {
+    List<Function> called = byOffset.getOrDefault(at.offset(), List.of());
+    // What ESCAPE and SIMILAR TO make of a pattern is called at the place of their operator.
+    List<Function> own = Lists.filter(called, each -> !each.name().endsWith("_escape"));
+    return own.isEmpty() || Lists.any(own, each -> Extension.of(each) == null)
+        ? null
+        : Extension.of(own.getFirst());
+  }
+
+  /// Returns the ids of the users' functions that are called.
+  public List<Integer> userFunctions() {
+    return byOffset.values().stream()
+        .flatMap(List::stream)
+        .filter(Function::isOfUsers)
+        .map(Function::id)
+        .distinct()
+        .toList();
+  }
+
+  /// Returns whether anything of an extension is called.
+  public boolean uses(Extension extension) {
+    return byOffset.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(each -> Extension.of(each) == extension);
+  }
+}

@@ -1,0 +1,77 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a row that an outer join has not found from one whose columns are all NULL. A table has
+/// its key for that; any other item gets a hidden column that is never NULL, if its row is used as
+/// a value. Owned by the binding of one query.
+final class RowMarks {
+  static final OutputColumn MARK = new OutputColumn("", Types.BOOL, -1);
+
+  private final @Nullable Query query;
+  private @Nullable Set<String> values;
+
+  /// @param query whose `FROM` is bound; null for a change, where any row is taken to be used
+  RowMarks(@Nullable Query query) {
+    this.query = query;
+  }
+
+  /// Returns whether the name of an item may stand for its row anywhere.
+  boolean isUsedAsValue(String item) {
+    if (query == null) {
+      return true;
+    }
+    if (values == null) {
+      values = namesOfValues(query);
+    }
+    return values.contains(item);
+  }
+
+  private static Set<String> namesOfValues(Query query) {
+    Set<String> names = new HashSet<>();
+    var _ =
+        Printer.print(
+            query,
+            new Spelling() {
+              @Override
+              public List<Query.Item> items(Query.Select select) {
+                return Lists.filter(
+                    select.items(),
+                    item -> !(item.expression() instanceof Expression.ColumnRef all && all.star()));
+              }
+
+              @Override
+              public @Nullable String insteadOf(Expression expression) {
+                if (expression instanceof Expression.ColumnRef(_, List<String> parts, boolean star)
+                    && (parts.size() == 1 || (star && !parts.isEmpty()))) {
+                  names.add(parts.getLast());
+                }
+                return null;
+              }
+            });
+    return names;
+  }
+
+  /// Returns rows with the mark behind their columns.
+  static BoundQuery marked(BoundQuery rows, Position at) {
+    List<OutputColumn> columns = new ArrayList<>(rows.columns());
+    List<BoundExpression> values = new ArrayList<>(RowFields.columnsOf(rows, at));
+    columns.add(MARK);
+    values.add(new BoundExpression.Constant(at, Types.BOOL, -1, true));
+    return new BoundQuery.Project(rows, List.copyOf(columns), List.copyOf(values));
+  }
+}

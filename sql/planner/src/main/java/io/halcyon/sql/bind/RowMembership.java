@@ -1,0 +1,104 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// `(a, b) IN (SELECT …)`, and other comparisons of a row with `ANY` or `ALL` of those of a query,
+/// which are first made an array. Stateless.
+public final class RowMembership {
+  private static final SqlType ROWS = Objects.requireNonNull(Types.arrayOf(Types.RECORD));
+  private static final Function MEMBER =
+      Function.internal(
+          "in", "row_member", true, Function.Volatility.IMMUTABLE, List.of(Types.RECORD, ROWS));
+
+  private static final Function QUANTIFIED =
+      Function.internal(
+          "any",
+          "row_quantified",
+          true,
+          Function.Volatility.IMMUTABLE,
+          List.of(Types.RECORD, ROWS, Types.TEXT, Types.BOOL));
+
+  private RowMembership() {}
+
+  /// @param symbol one of the six comparisons
+  /// @param query of as many columns as there are fields
+  static BoundExpression test(
+      List<BoundExpression> fields,
+      String symbol,
+      boolean all,
+      BoundQuery query,
+      Coercion coercion,
+      Position at) {
+    List<BoundExpression> columns = RowFields.columnsOf(query, at);
+    List<BoundExpression> left = new ArrayList<>();
+    List<BoundExpression> right = new ArrayList<>();
+    for (int i = 0; i < fields.size(); i++) {
+      BoundExpression found = columns.get(i);
+      List<BoundExpression> both = List.of(fields.get(i), found);
+      SqlType common = coercion.commonType(both, "IN");
+      left.add(coercion.toCommon(fields.get(i), common, "IN"));
+      right.add(coercion.toCommon(found, common, "IN"));
+    }
+    BoundQuery rows = RowFields.asRows(query, right, at);
+    BoundExpression array =
+        new BoundExpression.Subquery(
+            at, ROWS, -1, BoundExpression.Subquery.SubqueryKind.ARRAY, rows);
+    BoundExpression row = RowFields.row(left, at);
+    if (symbol.equals(all ? "<>" : "=")) {
+      BoundExpression member =
+          new BoundExpression.Call(at, MEMBER, Types.BOOL, -1, List.of(row, array), false);
+      return all ? new BoundExpression.Not(at, member) : member;
+    }
+    List<BoundExpression> arguments =
+        List.of(
+            row,
+            array,
+            new BoundExpression.Constant(at, Types.TEXT, -1, symbol),
+            new BoundExpression.Constant(at, Types.BOOL, -1, all));
+    return new BoundExpression.Call(at, QUANTIFIED, Types.BOOL, -1, arguments, false);
+  }
+
+  /// Returns what follows from such a condition for its first field, which an index may serve: `a
+  /// IN (SELECT …)`. Null if it is another condition, or its query must not be run twice.
+  public static BoundExpression.@Nullable QuantifiedArray ofFirstField(BoundExpression condition) {
+    if (!(condition instanceof BoundExpression.Call(var at, var function, _, _, var operands, _)
+        && function.equals(MEMBER)
+        && operands.getFirst() instanceof BoundExpression.RowConstructor row
+        && operands.getLast() instanceof BoundExpression.Subquery(_, _, _, var kind, var query)
+        && query instanceof BoundQuery.Project(var input, _, var made)
+        && made.getFirst() instanceof BoundExpression.RowConstructor found
+        && Repeatable.byAnyPlan(input))) {
+      return null;
+    }
+    SqlType type = row.fields().getFirst().type();
+    SqlType array = type.isArray() ? null : Types.arrayOf(type);
+    Operator equality = Operators.exact("=", type, type);
+    Function equal = equality == null ? null : Functions.find(equality.function());
+    if (array == null || equal == null) {
+      return null;
+    }
+    BoundQuery firsts =
+        new BoundQuery.Project(
+            input, List.of(new OutputColumn("", type, -1)), List.of(found.fields().getFirst()));
+    return new BoundExpression.QuantifiedArray(
+        at,
+        equal,
+        false,
+        row.fields().getFirst(),
+        new BoundExpression.Subquery(at, array, -1, kind, firsts));
+  }
+}

@@ -1,0 +1,682 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.WholeRow;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The columns that names may mean: those of the `FROM` items of a query, and of the queries around
+/// it. Owned by the binding of one statement.
+public final class Scope {
+  private final @Nullable Scope outer;
+  private final List<Source> sources = new ArrayList<>();
+  private final List<Named> shown = new ArrayList<>();
+  // Names of items that are there, but not to be seen from here.
+  private final Set<String> hidden = new HashSet<>();
+  private int width;
+  // Where in its query the subquery stands that is being bound.
+  private Clause inner = Clause.SELECT;
+  // Whether names pass over it: within a join only LATERAL items see the items before the join.
+  private boolean concealed;
+  private boolean refusesReferences;
+
+  public Scope(@Nullable Scope outer) {
+    this.outer = outer;
+  }
+
+  /// A `FROM` item.
+  ///
+  /// @param schema null if it is known by an alias
+  /// @param first index of its first column among all of the query's input
+  /// @param table its OID, if it is a table; else 0
+  /// @param computed what its columns are, over those from `first` on; null if they are these
+  private record Source(
+      String name,
+      @Nullable String schema,
+      List<OutputColumn> columns,
+      int first,
+      Shape shape,
+      long table,
+      @Nullable List<BoundExpression> computed,
+      @Nullable WholeRow row,
+      Traits traits) {
+    Source(
+        String name,
+        @Nullable String schema,
+        List<OutputColumn> columns,
+        int first,
+        Shape shape,
+        long table,
+        @Nullable List<BoundExpression> computed) {
+      this(name, schema, columns, first, shape, table, computed, null, new Traits());
+    }
+
+    Source optional() {
+      return new Source(
+          name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row, traits);
+    }
+
+    Source shifted(int offset) {
+      return new Source(name, schema, columns, first + offset, shape, table, computed, row, traits);
+    }
+  }
+
+  /// What is said of an item after it has been added; its copies in other scopes share it.
+  private static final class Traits {
+    private ColumnUse reads = ColumnUse.UNCHECKED;
+    private int storedAt = -1;
+    private int starWidth = Integer.MAX_VALUE;
+  }
+
+  /// What the name of a `FROM` item means as a value.
+  enum Shape {
+    /// Its row.
+    ROW,
+    /// Its row, which an outer join may not have found.
+    OPTIONAL_ROW,
+    /// Its only column: it is a function's result.
+    VALUE
+  }
+
+  /// What a bare name means, and what `*` shows.
+  ///
+  /// @param source the item it is of; empty for a merged column
+  /// @param onRead reports that the column is used
+  /// @param inStar false if it can only be named
+  public record Named(
+      String name, BoundExpression expression, String source, Runnable onRead, boolean inStar) {
+    public Named(String name, BoundExpression expression, String source) {
+      this(name, expression, source, () -> {}, true);
+    }
+
+    private Named as(BoundExpression other) {
+      return new Named(name, other, source, onRead, inStar);
+    }
+  }
+
+  /// Returns the scope around this one.
+  @Nullable Scope outer() {
+    return outer;
+  }
+
+  /// Binds a query that stands in a clause of this one.
+  <T> T within(Clause clause, Supplier<T> query) {
+    Clause before = inner;
+    inner = clause;
+    T bound = query.get();
+    inner = before;
+    return bound;
+  }
+
+  /// Binds something within that sees its items, or does not.
+  <T> T showing(boolean visible, Supplier<T> binding) {
+    boolean before = concealed;
+    concealed = !visible;
+    T bound = binding.get();
+    concealed = before;
+    return bound;
+  }
+
+  /// Says whether it is an error to refer to its items from a query within: the right side of a
+  /// `RIGHT` or `FULL` join has rows for which the left has none.
+  void refuseReferences(boolean refuses) {
+    refusesReferences = refuses;
+  }
+
+  private void requireReferable(String item, Position at) {
+    if (refusesReferences) {
+      throw new SqlError(
+              SqlState.INVALID_COLUMN_REFERENCE,
+              "invalid reference to FROM-clause entry for table \"%s\"".formatted(item),
+              at)
+          .withDetail("The combining JOIN type must be INNER or LEFT for a LATERAL reference.");
+    }
+  }
+
+  /// Returns in which clause of the query `levels` levels up this one stands.
+  Clause clauseAt(int levels) {
+    Scope scope = this;
+    for (int level = 0; level < levels; level++) {
+      scope = Objects.requireNonNull(scope.outer);
+    }
+    return scope.inner;
+  }
+
+  /// Returns how many columns there are.
+  int width() {
+    return width;
+  }
+
+  /// Returns how many scopes there are around this one.
+  int depth() {
+    return outer == null ? 0 : outer.depth() + 1;
+  }
+
+  /// Adds a `FROM` item behind those there are. A column without a name cannot be meant.
+  public void add(String name, @Nullable String schema, List<OutputColumn> columns) {
+    add(name, schema, columns, Shape.ROW);
+  }
+
+  void add(String name, @Nullable String schema, List<OutputColumn> columns, Shape shape) {
+    add(new Source(name, schema, List.copyOf(columns), width, shape, 0, null), columns.size());
+  }
+
+  /// Adds an item that is a table, and so has a `tableoid`.
+  void addTable(String name, @Nullable String schema, List<OutputColumn> columns, long oid) {
+    add(
+        new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid, null),
+        columns.size());
+  }
+
+  /// Says what the rows of the item added last are as values; null leaves them records.
+  void typeRows(@Nullable WholeRow row) {
+    Source last = sources.removeLast();
+    sources.add(
+        new Source(
+            last.name(),
+            last.schema(),
+            last.columns(),
+            last.first(),
+            last.shape(),
+            last.table(),
+            last.computed(),
+            row,
+            last.traits()));
+  }
+
+  /// Has the uses of the columns of the item added last reported.
+  void reportReads(ColumnUse reads) {
+    sources.getLast().traits().reads = reads;
+  }
+
+  /// Says which column of the item added last has the stored values of its rows.
+  void storedValuesAt(int place) {
+    sources.getLast().traits().storedAt = place;
+  }
+
+  /// Leaves all but the first columns of the item added last out of `*`.
+  void limitStar(int count) {
+    Source last = sources.getLast();
+    last.traits().starWidth = count;
+    for (int i = count; i < last.columns().size(); i++) {
+      shown.set(shown.size() - last.columns().size() + i, column(last, i, NOWHERE));
+    }
+  }
+
+  /// Has the uses of the item added last reported as uses of the columns that it renames.
+  private void forwardReads(List<Named> columns) {
+    List<Named> all = List.copyOf(columns);
+    reportReads(
+        place -> (place < 0 ? all : List.of(all.get(place))).forEach(each -> each.onRead().run()));
+  }
+
+  /// Returns the name of the item added last.
+  String lastName() {
+    return sources.getLast().name();
+  }
+
+  /// Gives the item added last one more column: see {@link RowMarks}.
+  void markLast() {
+    Source last = sources.removeLast();
+    List<OutputColumn> columns = new ArrayList<>(last.columns());
+    List<BoundExpression> computed =
+        last.computed() == null ? null : new ArrayList<>(last.computed());
+    columns.add(RowMarks.MARK);
+    if (computed != null) {
+      computed.add(
+          new BoundExpression.Column(NOWHERE, Types.BOOL, -1, 0, width - last.first(), "", ""));
+    }
+    sources.add(
+        new Source(
+            last.name(),
+            last.schema(),
+            columns,
+            last.first(),
+            last.shape(),
+            last.table(),
+            computed,
+            last.row(),
+            last.traits()));
+    width++;
+  }
+
+  /// Adds an item whose columns are expressions over `added` columns that have no names.
+  void addComputed(
+      String name,
+      @Nullable String schema,
+      List<OutputColumn> columns,
+      List<BoundExpression> computed,
+      int added) {
+    add(new Source(name, schema, columns, width, Shape.ROW, 0, computed), added);
+  }
+
+  private void add(Source source, int added) {
+    String name = source.name();
+    List<OutputColumn> columns = source.columns();
+    requireNew(name, source.schema());
+    sources.add(source);
+    for (int i = 0; i < columns.size(); i++) {
+      if (!columns.get(i).name().isEmpty()) {
+        shown.add(column(source, i, NOWHERE));
+      }
+    }
+    width += added;
+  }
+
+  private static Named column(Source source, int place, Position at) {
+    return new Named(
+        source.columns().get(place).name(),
+        reference(source, place, 0, at),
+        source.name(),
+        () -> source.traits().reads.add(place),
+        place < source.traits().starWidth);
+  }
+
+  /// Tables without aliases may have one name if their schemas tell them apart.
+  private void requireNew(String name, @Nullable String schema) {
+    for (Source source : sources) {
+      boolean apart = schema != null && source.schema() != null && !schema.equals(source.schema());
+      if (!name.isEmpty() && source.name().equals(name) && !apart) {
+        throw new SqlError(
+            SqlState.DUPLICATE_ALIAS, "table name \"" + name + "\" specified more than once");
+      }
+    }
+  }
+
+  /// Adds all items of a join, which was bound in a scope of its own.
+  void addAll(Scope join) {
+    for (Source source : join.sources) {
+      requireNew(source.name(), source.schema());
+      sources.add(source.shifted(width));
+    }
+    for (Named named : join.shown) {
+      shown.add(named.as(BoundTrees.shift(named.expression(), width)));
+    }
+    width += join.width;
+  }
+
+  /// Adds a join that has a name: its items are not known any more, only its columns.
+  void addNamed(Scope join, TableRef.Alias alias, String name) {
+    if (alias.columns().size() > join.shown.size()) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "join expression \"%s\" has %d columns available but %d columns specified"
+              .formatted(name, join.shown.size(), alias.columns().size()));
+    }
+    addComputed(
+        name,
+        null,
+        FromBinder.named(columnsOf(join.shown), alias, name),
+        Lists.map(join.shown, Named::expression),
+        join.width);
+    forwardReads(join.shown);
+    join.sources.forEach(source -> hide(source.name()));
+  }
+
+  /// Gives all its columns a further name to be qualified by.
+  void alias(String name) {
+    nameMerged(name, shown.size());
+  }
+
+  /// Gives the first columns of this join, which `USING` has merged, a name to be qualified by.
+  void nameMerged(String name, int count) {
+    requireNew(name, null);
+    List<Named> merged = shown.subList(0, count);
+    sources.add(
+        new Source(
+            name, null, columnsOf(merged), 0, Shape.ROW, 0, Lists.map(merged, Named::expression)));
+    forwardReads(merged);
+  }
+
+  private static List<OutputColumn> columnsOf(List<Named> columns) {
+    return Lists.map(
+        columns,
+        each ->
+            new OutputColumn(each.name(), each.expression().type(), each.expression().modifier()));
+  }
+
+  /// Makes one of two columns that a join requires to be equal.
+  ///
+  /// @param at where it is shown: those that are merged come first, in their order
+  void merge(int at, Named left, Named right, BoundExpression expression) {
+    left.onRead().run();
+    right.onRead().run();
+    shown.remove(left);
+    shown.remove(right);
+    shown.add(at, new Named(left.name(), expression, ""));
+  }
+
+  /// Notes that an outer join may find no rows of the items whose columns lie in a range.
+  void makeOptional(int from, int to) {
+    sources.replaceAll(source ->
+        source.first() >= from && source.first() < to && source.shape() == Shape.ROW
+            ? source.optional()
+            : source);
+  }
+
+  /// Notes that there is an item of a name which cannot be seen from here.
+  void hide(String name) {
+    hidden.add(name);
+  }
+
+  /// Returns whether there is an item of a name which cannot be seen from here.
+  private boolean hides(String name) {
+    return hidden.contains(name)
+        || (concealed && has(name))
+        || (outer != null && outer.hides(name));
+  }
+
+  /// Returns the error for a name that no visible item has.
+  SqlError noItem(String name, Position at) {
+    if (hides(name)) {
+      return new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "invalid reference to FROM-clause entry for table \"%s\"".formatted(name),
+              at)
+          .withHint(
+              ("There is an entry for table \"%s\","
+                      + " but it cannot be referenced from this part of the query.")
+                  .formatted(name));
+    }
+    return new SqlError(
+        SqlState.UNDEFINED_TABLE, "missing FROM-clause entry for table \"%s\"".formatted(name), at);
+  }
+
+  public boolean isEmpty() {
+    return sources.isEmpty();
+  }
+
+  /// Returns what a name of one to three parts means, or null if there is none such.
+  public @Nullable BoundExpression find(List<String> parts, Position at) {
+    int levels = 0;
+    for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
+      if (scope.concealed) {
+        levels++;
+        continue;
+      }
+      BoundExpression found =
+          parts.size() == 1
+              ? scope.findBare(parts.getFirst(), levels, at)
+              : scope.findQualified(parts, levels, at);
+      if (found == null && parts.getLast().equals("tableoid")) {
+        found = scope.tableOid(parts, levels, at);
+      }
+      // An item hides those of its name further out, also if it lacks the column.
+      if (found != null || (parts.size() == 2 && scope.has(parts.getFirst()) && !at.stored())) {
+        return found;
+      }
+      levels++;
+    }
+    return null;
+  }
+
+  private @Nullable BoundExpression tableOid(List<String> parts, int levels, Position at) {
+    List<Source> tables =
+        sources.stream()
+            .filter(
+                source -> source.table() != 0 && (parts.size() == 1 || qualifies(source, parts)))
+            .toList();
+    if (tables.isEmpty()) {
+      return null;
+    }
+    if (tables.size() > 1) {
+      throw ambiguous(parts.getLast(), at);
+    }
+    Source source = tables.getFirst();
+    requireReferable(source.name(), at);
+    source.traits().reads.add(ColumnUse.SYSTEM);
+    int computed = source.columns().indexOf(RelationDescriptor.TABLE_OID);
+    if (computed >= 0) {
+      return new BoundExpression.Column(
+          at, Types.OID, -1, levels, source.first() + computed, source.name(), parts.getLast());
+    }
+    return BoundTrees.raise(
+        ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
+  }
+
+  /// Returns one of the {@link SystemColumns} of the nearest table that a name fits; null if none
+  /// does.
+  @Nullable BoundExpression systemColumn(List<String> parts, SystemColumns columns, Position at) {
+    List<Source> tables =
+        concealed
+            ? List.of()
+            : Lists.filter(
+                sources,
+                each -> each.table() != 0 && (parts.size() == 1 || qualifies(each, parts)));
+    if (tables.size() > 1) {
+      throw ambiguous(parts.getLast(), at);
+    }
+    if (tables.isEmpty()) {
+      boolean hides = !concealed && parts.size() == 2 && has(parts.getFirst());
+      BoundExpression around =
+          outer == null || hides ? null : outer.systemColumn(parts, columns, at);
+      return around == null ? null : BoundTrees.raise(around, 1);
+    }
+    Source table = tables.getFirst();
+
+    int place = table.traits().storedAt;
+    return columns.read(
+        parts.getLast(),
+        Objects.requireNonNull(tableOid(parts, 0, at)),
+        place < 0
+            ? null
+            : new BoundExpression.Column(
+                at, Types.BYTEA, -1, 0, table.first() + place, table.name(), "*"),
+        at);
+  }
+
+  private @Nullable BoundExpression findBare(String name, int levels, Position at) {
+    @Nullable BoundExpression found = null;
+    for (Named named : shown) {
+      if (!named.name().equals(name)) {
+        continue;
+      }
+      if (found != null) {
+        throw ambiguous(name, at);
+      }
+      requireReferable(named.source(), at);
+      named.onRead().run();
+      found = BoundTrees.raise(BoundTrees.placed(named.expression(), at), levels);
+    }
+    return found;
+  }
+
+  private @Nullable BoundExpression findQualified(List<String> parts, int levels, Position at) {
+    String name = parts.getLast();
+    Source source = item(parts.subList(0, parts.size() - 1), at);
+    if (source == null || !qualifies(source, parts) || name.isEmpty()) {
+      return null;
+    }
+    @Nullable BoundExpression found = null;
+    for (int i = 0; i < source.columns().size(); i++) {
+      if (source.columns().get(i).name().equals(name)) {
+        if (found != null) {
+          throw ambiguous(name, at);
+        }
+        source.traits().reads.add(i);
+        found = reference(source, i, levels, at);
+      }
+    }
+    return found;
+  }
+
+  /// Returns this query's item of a name, whose schema chooses among several; null for none.
+  ///
+  /// @throws SqlError 42P09 if there are several, and the name has no schema
+  private @Nullable Source item(List<String> name, Position at) {
+    List<Source> named =
+        concealed ? List.of() : Lists.filter(sources, each -> each.name().equals(name.getLast()));
+    if (named.size() > 1 && name.size() > 1) {
+      named = Lists.filter(named, each -> name.get(name.size() - 2).equals(each.schema()));
+    }
+    if (named.size() > 1) {
+      throw new SqlError(
+          SqlState.AMBIGUOUS_ALIAS, "table reference \"" + name.getLast() + "\" is ambiguous", at);
+    }
+    if (named.isEmpty()) {
+      return null;
+    }
+    requireReferable(name.getLast(), at);
+    return named.getFirst();
+  }
+
+  private static SqlError ambiguous(String name, Position at) {
+    return new SqlError(
+        SqlState.AMBIGUOUS_COLUMN, "column reference \"" + name + "\" is ambiguous", at);
+  }
+
+  private static BoundExpression reference(Source source, int index, int levels, Position at) {
+    if (source.computed() != null) {
+      BoundExpression value = BoundTrees.placed(source.computed().get(index), at);
+      return BoundTrees.raise(BoundTrees.shift(value, source.first()), levels);
+    }
+    OutputColumn column = source.columns().get(index);
+    return new BoundExpression.Column(
+        at,
+        column.type(),
+        column.modifier(),
+        levels,
+        source.first() + index,
+        source.name(),
+        column.name());
+  }
+
+  private static boolean qualifies(Source source, List<String> parts) {
+    return switch (parts.size()) {
+      case 2 -> source.name().equals(parts.getFirst());
+      case 3 -> source.name().equals(parts.get(1)) && parts.getFirst().equals(source.schema());
+      default -> false;
+    };
+  }
+
+  /// Returns the row of an item as one value; null if there is no item of the name.
+  @Nullable BoundExpression wholeRow(String name, Position at) {
+    int levels = 0;
+    for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
+      Source source = scope.item(List.of(name), at);
+      if (source != null) {
+        source.traits().reads.add(ColumnUse.WHOLE_ROW);
+        return BoundTrees.raise(row(source, at), levels);
+      }
+      levels++;
+    }
+    return null;
+  }
+
+  private static BoundExpression row(Source source, Position at) {
+    if (source.shape() == Shape.VALUE) {
+      return reference(source, 0, 0, at);
+    }
+    WholeRow typed = source.row();
+    return ifFound(
+        source,
+        typed == null
+            ? row(source, at, column -> !column.name().isEmpty())
+            : typed.value(place -> reference(source, place, 0, at), at));
+  }
+
+  /// Returns what is a value, but NULL where an outer join has found no row of an item.
+  private static BoundExpression ifFound(Source source, BoundExpression value) {
+    return source.shape() == Shape.ROW
+        ? value
+        : RowFields.nullIfMissing(value, row(source, value.at(), _ -> true));
+  }
+
+  private static BoundExpression row(Source source, Position at, Predicate<OutputColumn> wanted) {
+    List<BoundExpression> fields = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < source.columns().size(); i++) {
+      if (wanted.test(source.columns().get(i))) {
+        fields.add(reference(source, i, 0, at));
+        names.add(source.columns().get(i).name());
+      }
+    }
+    // With these its fields can be named behind a subquery, too.
+    List<TypeDetails.Field> known =
+        IntStream.range(0, fields.size())
+            .mapToObj(i ->
+                new TypeDetails.Field(names.get(i), fields.get(i).type(), fields.get(i).modifier()))
+            .toList();
+    return new BoundExpression.RowConstructor(
+        at, Types.RECORD.withFields(known), -1, List.copyOf(fields), List.copyOf(names));
+  }
+
+  /// Returns whether there is a `FROM` item of a name.
+  public boolean hasSource(String name) {
+    for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
+      if (!scope.concealed && scope.has(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean has(String name) {
+    return Lists.any(sources, source -> source.name().equals(name));
+  }
+
+  /// Returns the columns that bare names may mean, without counting them as read.
+  List<Named> columns() {
+    return List.copyOf(shown);
+  }
+
+  private static List<Named> read(List<Named> columns) {
+    columns.forEach(each -> each.onRead().run());
+    return Lists.filter(columns, Named::inStar);
+  }
+
+  /// Returns all columns of all items, or of the named one; null if there is none of that name.
+  public @Nullable List<Named> star(List<String> parts, Position at) {
+    if (parts.isEmpty()) {
+      return read(Lists.map(shown, named -> named.as(BoundTrees.placed(named.expression(), at))));
+    }
+    String name = parts.getLast();
+    Source source = item(parts, at);
+    if (source != null) {
+      return read(
+          IntStream.range(0, source.columns().size())
+              .filter(i -> !source.columns().get(i).name().isEmpty())
+              .mapToObj(i -> column(source, i, at))
+              .toList());
+    }
+    List<Named> around = outer == null ? null : outer.star(parts, at);
+    return around == null
+        ? null
+        : around.stream()
+            .map(named -> new Named(named.name(), BoundTrees.raise(named.expression(), 1), name))
+            .toList();
+  }
+
+  /// Returns the column of the nearest spelling in the query's own items, as `item.column`, if it
+  /// is near enough to be what was meant ; null if none is.
+  @Nullable String suggestion(List<String> parts) {
+    return ColumnSuggestion.among(
+        parts,
+        sources.stream()
+            .flatMap(source ->
+                source.columns().stream()
+                    .filter(column -> !column.name().isEmpty())
+                    .map(column -> List.of(source.name(), column.name())))
+            .toList());
+  }
+
+  private static final Position NOWHERE = new Position(0);
+}

@@ -1,0 +1,169 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.ast.Accessor;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The columns of a `SELECT` or of `RETURNING`, and behind them what only the order needs. Not
+/// thread-safe.
+final class SelectList {
+  private final List<OutputColumn> columns = new ArrayList<>();
+  private final List<BoundExpression> expressions = new ArrayList<>();
+
+  /// Binds the items as written, with the columns that each `*` stands for.
+  static SelectList of(
+      List<Query.Item> items, ExpressionBinder binder, Scope scope, BindContext context) {
+    SelectList list = new SelectList();
+    for (Query.Item item : items) {
+      for (Scope.Named column : columnsOf(item, binder, scope, context)) {
+        list.add(column.name(), column.expression());
+      }
+      Limits.requireSelectList(list.size(), item.at());
+    }
+    return list;
+  }
+
+  private static List<Scope.Named> columnsOf(
+      Query.Item item, ExpressionBinder binder, Scope scope, BindContext context) {
+    if (item.expression() instanceof Expression.ColumnRef reference && reference.star()) {
+      return star(reference, scope, context);
+    }
+    if (item.expression() instanceof Expression.Indirection(var at, var base, var path)
+        && path.getLast() instanceof Accessor.AllFields) {
+      List<Accessor> before = path.subList(0, path.size() - 1);
+      return RowFields.all(
+          binder.bind(before.isEmpty() ? base : new Expression.Indirection(at, base, before)));
+    }
+    BoundExpression value = binder.bind(item.expression());
+    return List.of(new Scope.Named(ColumnNames.of(item), value, ""));
+  }
+
+  private static List<Scope.Named> star(
+      Expression.ColumnRef reference, Scope scope, BindContext context) {
+    if (reference.parts().isEmpty() && scope.isEmpty()) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid", reference.at());
+    }
+    List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
+    if (columns != null) {
+      return columns;
+    }
+    BoundExpression row = context.variable(reference.parts(), true, reference.at());
+    if (row == null) {
+      throw scope.noItem(reference.parts().getLast(), reference.at());
+    }
+    return RowFields.all(row);
+  }
+
+  int size() {
+    return columns.size();
+  }
+
+  List<OutputColumn> columns() {
+    return List.copyOf(columns);
+  }
+
+  List<BoundExpression> expressions() {
+    return List.copyOf(expressions);
+  }
+
+  private void add(String name, BoundExpression expression) {
+    columns.add(new OutputColumn(name, expression.type(), expression.modifier()));
+    expressions.add(expression);
+  }
+
+  /// Puts the same with a type in the place of a literal, if that is a column.
+  void retype(BoundExpression literal, BoundExpression typed) {
+    int index = indexOf(literal);
+    if (index >= 0) {
+      set(index, typed);
+    }
+  }
+
+  private void set(int index, BoundExpression typed) {
+    expressions.set(index, typed);
+    columns.set(index, new OutputColumn(columns.get(index).name(), typed.type(), typed.modifier()));
+  }
+
+  /// Gives a type to what still has none.
+  void resolveUnknowns(SelectBinder.Unknowns unknowns) {
+    for (int i = 0; i < expressions.size(); i++) {
+      if (expressions.get(i).type().equals(Types.UNKNOWN)) {
+        set(i, unknowns.typed(i, expressions.get(i)));
+      }
+    }
+  }
+
+  /// Returns which column an expression is; -1 if none.
+  @SuppressWarnings("ReferenceEquality") // two columns of random() are equal, but not the same
+  int indexOf(BoundExpression expression) {
+    for (int i = 0; i < expressions.size(); i++) {
+      if (expressions.get(i) == expression) {
+        return Repeatable.is(expression) ? expressions.indexOf(expression) : i;
+      }
+    }
+    return expressions.indexOf(expression);
+  }
+
+  /// Returns which column an expression is, having added it if it was none.
+  int place(BoundExpression expression) {
+    if (indexOf(expression) < 0) {
+      add("", expression);
+    }
+    return indexOf(expression);
+  }
+
+  /// Returns the column that a key of a clause means by its label or its position; null if the key
+  /// is an expression.
+  @Nullable BoundExpression find(Expression key, Clause clause) {
+    if (!(key instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star))) {
+      int index = position(key, clause, size());
+      return index < 0 ? null : expressions.get(index);
+    }
+    BoundExpression found = null;
+    for (int i = 0; i < columns.size() && !star && parts.size() == 1; i++) {
+      if (columns.get(i).name().equals(parts.getFirst())) {
+        if (found != null && !found.equals(expressions.get(i))) {
+          throw ambiguous(clause, parts.getFirst(), at);
+        }
+        found = found == null ? expressions.get(i) : found;
+      }
+    }
+    return found;
+  }
+
+  /// Returns the index of the column that a key means by its position; -1 if it is no constant.
+  ///
+  /// @throws SqlError if it is a constant that is not the position of one of so many columns
+  static int position(Expression key, Clause clause, int width) {
+    if (key instanceof Expression.IntegerLiteral(Position at, int number)) {
+      if (number < 1 || number > width) {
+        throw new SqlError(
+            SqlState.INVALID_COLUMN_REFERENCE,
+            "%s position %d is not in select list".formatted(clause.words(), number),
+            at);
+      }
+      return number - 1;
+    }
+    if (key instanceof Expression.Constant && !(key instanceof Expression.TypedLiteral)) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "non-integer constant in " + clause.words(), key.at());
+    }
+    return -1;
+  }
+
+  static SqlError ambiguous(Clause clause, String label, Position at) {
+    return new SqlError(
+        SqlState.AMBIGUOUS_COLUMN, "%s \"%s\" is ambiguous".formatted(clause.words(), label), at);
+  }
+}

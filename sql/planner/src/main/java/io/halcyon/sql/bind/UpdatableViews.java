@@ -1,0 +1,213 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Types;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the table under a view, if each of the view's rows is one of that table's (PostgreSQL's
+/// manual, `CREATE VIEW`, "Updatable Views"). For one statement; not thread-safe.
+public final class UpdatableViews {
+  private static final String NOT_ONE_TABLE = "that do not select from a single table or view";
+  private static final String NO_COLUMNS = "that have no updatable columns";
+  private static final Position NOWHERE = new Position(0);
+
+  private final BindContext context;
+  private final QueryBinder queries;
+  private final @Nullable Command command;
+
+  /// What is found under a relation.
+  private sealed interface Finding {}
+
+  private record Found(Destination destination) implements Finding {}
+
+  /// @param view which is in the way
+  /// @param kind of views that it is one of
+  private record Refusal(RelationDescriptor view, String kind) implements Finding {
+    String reason() {
+      return "Views %s are not automatically updatable.".formatted(kind);
+    }
+  }
+
+  /// @param command a view that has triggers for it counts as a table; null if none does
+  UpdatableViews(BindContext context, QueryBinder queries, @Nullable Command command) {
+    this.command = command;
+    this.context = context;
+    this.queries = queries;
+  }
+
+  /// Returns the places of the columns that can be given values; null if not even rows can be
+  /// deleted.
+  public static @Nullable BitSet columns(
+      RelationDescriptor relation, Catalog catalog, SessionContext session) {
+    return find(relation, catalog, session) instanceof Found(Destination found)
+        ? found.plain()
+        : null;
+  }
+
+  /// Returns a sentence that says why a view cannot have a `CHECK OPTION`; null if it can. The
+  /// views under it may be replaced later, so they do not count.
+  public static @Nullable String unfitForChecks(
+      RelationDescriptor view, Catalog catalog, SessionContext session) {
+    return switch (find(view, catalog, session)) {
+      case Found(Destination found) ->
+          found.plain().isEmpty() ? new Refusal(view, NO_COLUMNS).reason() : null;
+      case Refusal refusal -> refusal.view().id() == view.id() ? refusal.reason() : null;
+    };
+  }
+
+  private static Finding find(RelationDescriptor relation, Catalog names, SessionContext session) {
+    BindContext context = new BindContext(names, session, List.of(), true);
+    context.systemColumns = new SystemColumns(true);
+    try {
+      return new UpdatableViews(context, new QueryBinder(context), null).find(relation);
+    } catch (SqlError e) {
+      if (!e.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX)) {
+        throw e;
+      }
+      // One such view must not keep everybody from reading the catalog.
+      return new Refusal(relation, "that are too large when expanded");
+    }
+  }
+
+  /// Returns a view as what a statement changes.
+  ///
+  /// @param verb what the statement does, for the error
+  /// @param assigns whether it gives values to columns
+  /// @throws SqlError 55000 if it cannot be
+  Destination require(RelationDescriptor view, String verb, boolean assigns) {
+    Finding finding = find(view);
+    if (finding instanceof Found(Destination found) && !(assigns && found.plain().isEmpty())) {
+      return found;
+    }
+    Refusal refusal = finding instanceof Refusal given ? given : new Refusal(view, NO_COLUMNS);
+    throw new SqlError(
+            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            "cannot %s view \"%s\"".formatted(verb, refusal.view().name()))
+        .withDetail(refusal.reason())
+        .withHint("Modify the underlying tables, or add an INSTEAD OF trigger.");
+  }
+
+  private Finding find(RelationDescriptor relation) {
+    Query query = relation.definition();
+    if (query == null) {
+      return relation.kind() == RelationDescriptor.Kind.TABLE
+          ? new Found(Destination.of(relation, context.catalog))
+          : new Refusal(relation, NOT_ONE_TABLE);
+    }
+    if (command != null && context.catalog.isTriggered(relation.id(), command)) {
+      return new Found(Destination.of(relation, context.catalog));
+    }
+    String kind = kindByText(query);
+    if (kind != null) {
+      return new Refusal(relation, kind);
+    }
+    Query.Select select =
+        query.body() instanceof Query.Table table ? all(table) : (Query.Select) query.body();
+    return queries.withinView(relation.id(), () -> simple(relation, query, select));
+  }
+
+  private static @Nullable String kindByText(Query query) {
+    return switch (query.body()) {
+      case Query.Select select when select.distinct().distinct() -> "containing DISTINCT";
+      case Query.Select select when select.groupBy() != null -> "containing GROUP BY";
+      case Query.Select select when select.having() != null -> "containing HAVING";
+      case Query.SetOperation _ -> "containing UNION, INTERSECT, or EXCEPT";
+      case Query.Body _ when query.with() != null -> "containing WITH";
+      case Query.Body _ when query.limit() != null -> "containing LIMIT or OFFSET";
+      case Query.Table _ -> null;
+      case Query.Select select
+          when select.from().size() == 1 && select.from().getFirst() instanceof TableRef.Relation ->
+          null;
+      case Query.Body _ -> NOT_ONE_TABLE;
+    };
+  }
+
+  private static Query.Select all(Query.Table table) {
+    Expression star = new Expression.ColumnRef(NOWHERE, List.of(), true);
+    return new Query.Select(
+        NOWHERE,
+        Query.Distinct.NONE,
+        List.of(new Query.Item(NOWHERE, star, null)),
+        null,
+        List.of(table.relation()),
+        null,
+        null,
+        null,
+        null,
+        List.of());
+  }
+
+  private Finding simple(RelationDescriptor view, Query query, Query.Select select) {
+    TableRef.Relation from = (TableRef.Relation) select.from().getFirst();
+    RelationDescriptor base =
+        Objects.requireNonNull(context.catalog.changed(view.id(), from.name().parts()));
+    Finding below = find(base);
+    List<BoundExpression> computed =
+        below instanceof Found(Destination found) ? found.columns() : null;
+    Scope scope = scope(from, base, computed);
+    scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
+    SelectBinder.Parts parts =
+        new SelectBinder(context, queries, scope, select).parts(query, select);
+    parts.columns().forEach(context.expansion::copied);
+    String kind = kindByMeaning(parts.columns());
+    if (kind != null) {
+      return new Refusal(view, kind);
+    }
+    if (!(below instanceof Found(Destination under))) {
+      return base.definition() == null ? new Refusal(view, NOT_ONE_TABLE) : below;
+    }
+    Destination.View own =
+        new Destination.View(
+            view,
+            parts.columns().subList(0, view.columns().size()),
+            from.only() && base.partitioned()
+                ? new BoundExpression.Constant(NOWHERE, Types.BOOL, -1, false)
+                : parts.condition(),
+            context.catalog.isBarrier(view.id()),
+            context.catalog.checkOption(view.id()));
+    return new Found(under.under(own));
+  }
+
+  private static Scope scope(
+      TableRef.Relation from, RelationDescriptor base, @Nullable List<BoundExpression> computed) {
+    String alias = FromBinder.aliasName(from.alias());
+    String name = alias == null ? from.name().last() : alias;
+    String schema = alias == null ? base.schema() : null;
+    List<OutputColumn> columns = FromBinder.named(base.outputs(), from.alias(), name);
+    Scope scope = new Scope(null);
+    if (computed == null) {
+      scope.addTable(name, schema, columns, base.id());
+      scope.storedValuesAt(columns.size());
+    } else {
+      // Nothing comes behind it.
+      scope.addComputed(name, schema, columns, computed, 0);
+    }
+    return scope;
+  }
+
+  private static @Nullable String kindByMeaning(List<BoundExpression> columns) {
+    if (Lists.any(columns, BoundTrees::hasAggregates)) {
+      return "that return aggregate functions";
+    }
+    if (Lists.any(columns, each -> BoundTrees.windowCall(each) != null)) {
+      return "that return window functions";
+    }
+    return Lists.any(columns, SetCalls::occurIn) ? "that return set-returning functions" : null;
+  }
+}

@@ -1,0 +1,228 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Call;
+import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Order;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Derives weaker predicates that an index can serve from those that none can:
+///
+/// | from | follows |
+/// |---|---|
+/// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
+/// | `(a, b) > (1, 2)` | `a >= 1` |
+/// | `a = 1 AND b = 2 OR a = 3 AND b = 4` | `a IN (1, 3)`, `b IN (2, 4)` |
+/// | `a > 1 OR a = 1 AND b > 2` | `a >= 1` |
+/// | a date, timestamp or timestamptz compared with another of these | bounds of its own type |
+public record DerivedPredicates(PlanningContext context) {
+
+  /// Times are converted within some thousand years from now, where nothing overflows.
+  private static final long DAYS_MAX = 1_000_000;
+
+  /// Returns what follows from simplified predicates.
+  public List<BoundExpression> by(List<BoundExpression> conditions) {
+    List<BoundExpression> all = new ArrayList<>();
+    for (BoundExpression known : conditions) {
+      switch (known) {
+        case Call call when call.arguments().size() == 2 -> ofCall(call, all);
+        case BoundExpression.RowComparison rows -> ofRows(rows, all);
+        case BoundExpression.Or(_, var alternatives) -> {
+          ofAlternatives(alternatives, all);
+          outermost(alternatives, ">", all);
+          outermost(alternatives, "<", all);
+        }
+        default -> {
+          // Nothing follows.
+        }
+      }
+    }
+    return all;
+  }
+
+  private void ofCall(Call call, List<BoundExpression> all) {
+    BoundExpression left = call.arguments().getFirst();
+    BoundExpression right = call.arguments().getLast();
+    if (call.function().implementation().equals("textlike")) {
+      if (context.value(right) instanceof Constant(_, _, _, String pattern)) {
+        ofPattern(BoundExpression.Relabel.collatingLike(Types.TEXT, left), pattern, all);
+      }
+    } else if (!left.type().equals(right.type())
+        && Comparisons.TIMES.contains(left.type())
+        && Comparisons.TIMES.contains(right.type())) {
+      String symbol = Comparisons.symbol(call.function());
+      Constant first = context.value(left);
+      Constant second = context.value(right);
+      if (symbol != null && second != null) {
+        ofTimes(left, symbol, second, all);
+      } else if (symbol != null && first != null) {
+        ofTimes(right, symbol.replace('<', '!').replace('>', '<').replace('!', '>'), first, all);
+      }
+    }
+  }
+
+  /// The bounds hold only in the order of code points.
+  private static void ofPattern(BoundExpression text, String pattern, List<BoundExpression> all) {
+    StringBuilder prefix = new StringBuilder();
+    for (int at = 0; at < pattern.length() && "%_".indexOf(pattern.charAt(at)) < 0; at++) {
+      if (pattern.charAt(at) == '\\' && ++at == pattern.length()) {
+        return;
+      }
+      prefix.append(pattern.charAt(at));
+    }
+    if (prefix.isEmpty()) {
+      return;
+    }
+    Comparisons.compare(
+        text, ">=", new Constant(text.at(), Types.TEXT, -1, prefix.toString()), all);
+    int last = prefix.codePointBefore(prefix.length());
+    if (last != Character.MAX_CODE_POINT && last != Character.MIN_SURROGATE - 1) {
+      prefix.setLength(prefix.length() - Character.charCount(last));
+      Comparisons.compare(
+          text,
+          "<",
+          new Constant(text.at(), Types.TEXT, -1, prefix.appendCodePoint(last + 1).toString()),
+          all);
+    }
+  }
+
+  /// Around a change of a zone's offset, local times are not in the order of instants: so the
+  /// bounds hold for all offsets of those days.
+  private void ofTimes(
+      BoundExpression time, String symbol, Constant other, List<BoundExpression> all) {
+    long micros =
+        switch (other.value()) {
+          case Integer days when Math.abs((long) days) < DAYS_MAX -> days * Calendar.MICROS_PER_DAY;
+          case Long value when Math.abs(value / Calendar.MICROS_PER_DAY) < DAYS_MAX -> value;
+          case null, default -> Long.MAX_VALUE;
+        };
+    if (micros == Long.MAX_VALUE) {
+      return;
+    }
+    int toLocal =
+        (other.type().equals(Types.TIMESTAMPTZ) ? 1 : 0)
+            - (time.type().equals(Types.TIMESTAMPTZ) ? 1 : 0);
+    LongSummaryStatistics meant =
+        LongStream.rangeClosed(-2, 2)
+            .map(days -> micros + toLocal * offset(micros + days * Calendar.MICROS_PER_DAY))
+            .summaryStatistics();
+    if (!symbol.startsWith("<")) {
+      Comparisons.compare(time, ">=", time(time, meant.getMin()), all);
+    }
+    if (!symbol.startsWith(">")) {
+      Comparisons.compare(time, "<=", time(time, meant.getMax()), all);
+    }
+  }
+
+  private long offset(long micros) {
+    Instant instant =
+        Instant.ofEpochSecond(Calendar.EPOCH_SECONDS + micros / Calendar.MICROS_PER_SECOND);
+    return context.zone().getRules().getOffset(instant).getTotalSeconds()
+        * Calendar.MICROS_PER_SECOND;
+  }
+
+  private static Constant time(BoundExpression like, long micros) {
+    Object value =
+        like.type().equals(Types.DATE)
+            ? (Object) (int) Math.floorDiv(micros, Calendar.MICROS_PER_DAY)
+            : (Object) micros;
+    return new Constant(like.at(), like.type(), -1, value);
+  }
+
+  private void ofRows(BoundExpression.RowComparison rows, List<BoundExpression> all) {
+    String symbol = Comparisons.symbol(rows.comparisons().getFirst());
+    int before = all.size();
+    if (symbol != null && !symbol.equals("=")) {
+      Comparisons.compare(
+          rows.left().getFirst(), symbol.charAt(0) + "=", rows.right().getFirst(), all);
+    }
+    if (all.size() > before) {
+      ofCall((Call) all.getLast(), all);
+    }
+  }
+
+  private void ofAlternatives(List<BoundExpression> alternatives, List<BoundExpression> all) {
+    for (BoundExpression first : Conjuncts.of(alternatives.getFirst())) {
+      if (!(first instanceof Call model)
+          || named(model, model) == null
+          || !Comparisons.isColumn(model.arguments().getFirst())) {
+        continue;
+      }
+      List<Constant> values = Conjuncts.inEach(alternatives, each -> named(each, model));
+      SqlType type = model.arguments().getLast().type();
+      if (values != null && Types.arrayOf(type) != null) {
+        all.add(
+            BoundExpression.QuantifiedArray.among(
+                model.arguments().getFirst(),
+                model.function(),
+                type,
+                values.stream().map(Constant::value).toArray()));
+      }
+    }
+  }
+
+  /// Adds the outermost of the bounds that all alternatives have for a column from one side.
+  ///
+  /// @param side `>` or `<`
+  private void outermost(
+      List<BoundExpression> alternatives, String side, List<BoundExpression> all) {
+    for (BoundExpression first : Conjuncts.of(alternatives.getFirst())) {
+      if (!(first instanceof Call model) || bound(model, model, side) == null) {
+        continue;
+      }
+      List<Constant> values = Conjuncts.inEach(alternatives, each -> bound(each, model, side));
+      if (values != null) {
+        Comparator<Constant> order =
+            Comparator.comparing(Constant::value, Order.of(values.getFirst().type()));
+        Constant last = Collections.min(values, side.equals(">") ? order : order.reversed());
+        Comparisons.compare(model.arguments().getFirst(), side + "=", last, all);
+      }
+    }
+  }
+
+  /// Returns the value by which a condition bounds a column from one side, if another one compares
+  /// the same column with the same type.
+  private @Nullable Constant bound(BoundExpression condition, Call model, String side) {
+    if (!(condition instanceof Call call)) {
+      return null;
+    }
+    String symbol = Comparisons.symbol(call.function());
+    if (symbol == null || !(symbol.equals("=") || symbol.startsWith(side))) {
+      return null;
+    }
+    BoundExpression column = call.arguments().getFirst();
+    BoundExpression other = call.arguments().getLast();
+    boolean alike =
+        Comparisons.isColumn(column)
+            && column.equals(model.arguments().getFirst())
+            && other.type().equals(model.arguments().getLast().type())
+            && Comparisons.hashable(column.type(), other.type())
+            && Order.exists(other.type());
+    Constant value = alike ? context.value(other) : null;
+    return value == null || value.value() == null ? null : value;
+  }
+
+  /// Returns the value that a condition wants something to equal, if it is like another one in all
+  /// else.
+  private @Nullable Constant named(BoundExpression condition, Call model) {
+    return condition instanceof Call call
+            && Operators.isEquality(call.function().id())
+            && call.function().id() == model.function().id()
+            && call.arguments().getFirst().equals(model.arguments().getFirst())
+            && call.arguments().getLast().type().equals(model.arguments().getLast().type())
+            && !call.arguments().getLast().type().isArray()
+        ? context.value(call.arguments().getLast())
+        : null;
+  }
+}

@@ -1,0 +1,79 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/// A join computes what it compares for all rows of a side beforehand. That may fail for rows which
+/// an earlier condition leaves out, as in `l.kind = 'user' AND r.id = l.reference::int`; so it is
+/// put into a `CASE`. Stateless.
+public final class Guards {
+  private Guards() {}
+
+  /// Returns the conditions of a join, with what those compute of one side that compare both made
+  /// to depend on the conditions before them which are about that side alone.
+  public static List<BoundExpression> around(List<BoundExpression> on, int leftWidth) {
+    return around(on, List.of(), leftWidth);
+  }
+
+  private static List<BoundExpression> around(
+      List<BoundExpression> conditions, List<BoundExpression> given, int leftWidth) {
+    List<BoundExpression> before = new ArrayList<>(given);
+    List<BoundExpression> all = new ArrayList<>();
+    for (BoundExpression condition : conditions) {
+      if (isOfBoth(condition, leftWidth)) {
+        all.add(guarded(condition, before, leftWidth));
+      } else {
+        all.add(condition);
+        if (Conjuncts.movable(condition)) {
+          before.add(condition);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static BoundExpression guarded(
+      BoundExpression condition, List<BoundExpression> before, int leftWidth) {
+    return switch (condition) {
+      case BoundExpression.Or _ ->
+          BoundTrees.replaceChildren(
+              condition, each -> Conjuncts.all(around(Conjuncts.of(each), before, leftWidth)));
+      case BoundExpression.Call _, BoundExpression.QuantifiedArray _ ->
+          BoundTrees.replaceChildren(condition, each -> onlyIf(before, each, leftWidth));
+      default -> condition;
+    };
+  }
+
+  private static BoundExpression onlyIf(
+      List<BoundExpression> before, BoundExpression value, int leftWidth) {
+    boolean left = isOfLeft(value, leftWidth);
+    List<BoundExpression> guards = Lists.filter(before, each -> isOfLeft(each, leftWidth) == left);
+    if (guards.isEmpty()
+        || Comparisons.isColumn(value)
+        || Conjuncts.columns(value).isEmpty()
+        || isOfBoth(value, leftWidth)) {
+      return value;
+    }
+    return new BoundExpression.Case(
+        value.at(),
+        value.type(),
+        value.modifier(),
+        null,
+        0,
+        List.of(new BoundExpression.When(Conjuncts.all(guards), value)),
+        new BoundExpression.Constant(value.at(), value.type(), value.modifier(), null));
+  }
+
+  private static boolean isOfLeft(BoundExpression expression, int leftWidth) {
+    return Conjuncts.columns(expression).nextSetBit(leftWidth) < 0;
+  }
+
+  private static boolean isOfBoth(BoundExpression expression, int leftWidth) {
+    BitSet columns = Conjuncts.columns(expression);
+    return columns.nextSetBit(leftWidth) >= 0 && columns.nextSetBit(0) < leftWidth;
+  }
+}

@@ -1,0 +1,70 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Call;
+import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An equality between the inputs of a join.
+///
+/// @param left over the left input
+/// @param right over the right input
+/// @param function the operator's whose first operand is `right`; null if there is none
+
+public record JoinKey(
+    BoundExpression left, BoundExpression right, SqlType type, @Nullable Function function) {
+  /// Returns the keys among the conjuncts of a join condition.
+  public static List<JoinKey> among(List<BoundExpression> on, int leftWidth) {
+    return on.stream().map(each -> of(each, leftWidth)).filter(Objects::nonNull).toList();
+  }
+
+  /// Returns the key that a conjunct is; null if it is none.
+  public static @Nullable JoinKey of(BoundExpression conjunct, int leftWidth) {
+    if (!(conjunct instanceof Call call)
+        || call.arguments().size() != 2
+        || !Operators.isEquality(call.function().id())
+        || !Conjuncts.movable(call)) {
+      return null;
+    }
+    BoundExpression first = call.arguments().getFirst();
+    BoundExpression second = call.arguments().getLast();
+    if (!Comparisons.hashable(first.type(), second.type())) {
+      return null;
+    }
+    if (Conjuncts.areApart(first, second, leftWidth)) {
+      return new JoinKey(
+          first,
+          BoundTrees.shift(second, -leftWidth),
+          first.type(),
+          Comparisons.swapped(call.function()));
+    }
+    return Conjuncts.areApart(second, first, leftWidth)
+        ? new JoinKey(second, BoundTrees.shift(first, -leftWidth), first.type(), call.function())
+        : null;
+  }
+
+  /// Returns whether the right input can be restricted to an array of the left's values.
+  public boolean canRestrict() {
+    return function != null
+        && !left.type().isArray()
+        && Types.arrayOf(left.type()) != null
+        && Comparisons.columnIndex(right) >= 0;
+  }
+
+  /// Returns the type of that array.
+  public SqlType arrayType() {
+    return Objects.requireNonNull(Types.arrayOf(left.type()));
+  }
+
+  /// Returns the predicate `right = ANY (values)`.
+  public BoundExpression restriction(BoundExpression values) {
+    return new QuantifiedArray(right.at(), Objects.requireNonNull(function), false, right, values);
+  }
+}

@@ -1,0 +1,248 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Join;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// A query that locks rows, rewritten so that it locks them last.
+///
+/// Its *inputs* are the tables that it locks, and the largest parts of it that lock none. Each
+/// candidate carries the input rows that it was made of. So the tables' rows can be locked after
+/// all joins, conditions and sorts; and if one has changed meanwhile, the query can be evaluated
+/// again over that row and the same partners.
+///
+/// @param candidates the query's rows, unlocked, with more columns behind its own
+/// @param recheck makes the query over one row of each input, in their order
+public record LockPlan(
+    BoundQuery candidates, List<Input> inputs, Function<Iterator<Batch>, BoundQuery> recheck) {
+  /// @param places where each of its columns is among those of the candidates; -1 if not needed
+  /// @param locked the table, its lock and the columns that are read; null if it is not locked
+  public record Input(List<OutputColumn> columns, int[] places, @Nullable TableAccess locked) {
+    /// Returns the rows of it that candidates were made of.
+    public Batch of(Batch candidates) {
+      List<Vector> own = new ArrayList<>(Batches.nulls(columns, candidates.size()).columns());
+      for (int i = 0; i < places.length; i++) {
+        if (places[i] >= 0) {
+          own.set(i, candidates.columns().get(places[i]));
+        }
+      }
+      return new Batch(candidates.size(), own);
+    }
+
+    private Input moved(IntUnaryOperator to) {
+      return new Input(
+          columns,
+          IntStream.of(places).map(at -> at < 0 ? at : to.applyAsInt(at)).toArray(),
+          locked);
+    }
+  }
+
+  /// Returns whether each row of a query is made of one row of a table whose lock is of some kind.
+  /// Limits, groups and the nullable sides of outer joins lock for themselves.
+  public static boolean reaches(BoundQuery query, Predicate<RowLock> kind) {
+    return switch (query) {
+      case BoundQuery.Scan scan ->
+          scan.lock() != null && !scan.relation().kind().computed() && kind.test(scan.lock());
+      case BoundQuery.Filter filter -> reaches(filter.input(), kind);
+      case BoundQuery.Barrier barrier -> reaches(barrier.input(), kind);
+      case BoundQuery.Project project -> reaches(project.input(), kind);
+      case BoundQuery.Sort sort -> reaches(sort.input(), kind);
+      case Join join ->
+          (reaches(join.left(), kind) && passesLeft(join))
+              || (passesRight(join) && reaches(join.right(), kind));
+      default -> false;
+    };
+  }
+
+  /// More columns on the left move those of the right, which a correlated subquery would not find.
+  private static boolean passesLeft(Join join) {
+    boolean kept = join.kind() == Join.Kind.INNER || join.kind() == Join.Kind.LEFT;
+    return kept
+        && (join.condition() == null
+            || !hasCorrelatedSubquery(join.condition())
+            || keepsColumns(join.left()));
+  }
+
+  private static boolean passesRight(Join join) {
+    return join.kind() == Join.Kind.INNER || join.kind() == Join.Kind.RIGHT;
+  }
+
+  private static boolean hasCorrelatedSubquery(BoundExpression expression) {
+    return expression instanceof BoundExpression.Subquery subquery
+        ? OuterReferences.in(subquery.query())
+        : BoundTrees.anyChild(expression, LockPlan::hasCorrelatedSubquery);
+  }
+
+  private static boolean keepsColumns(BoundQuery query) {
+    return switch (query) {
+      case BoundQuery.Filter filter -> keepsColumns(filter.input());
+      case BoundQuery.Barrier barrier -> keepsColumns(barrier.input());
+      case Join join -> keepsColumns(join.left()) && keepsColumns(join.right());
+      case BoundQuery.Project _, BoundQuery.Sort _ -> false;
+      default -> true;
+    };
+  }
+
+  /// Makes plans for one statement.
+  public record Builder(PlanningContext context) {
+    /// Returns whether a query has locks that are yet to be deferred.
+    public boolean applies(BoundQuery query) {
+      return reaches(query, lock -> !lock.deferred() && context.takes(lock));
+    }
+
+    /// @param needed the query's columns that are looked at
+    public LockPlan of(BoundQuery query, BitSet needed) {
+      if (!applies(query)) {
+        return input(query, needed, null);
+      }
+      return switch (query) {
+        case BoundQuery.Scan scan -> scan(scan, needed);
+        case BoundQuery.Filter(var input, var condition) ->
+            of(input, with(needed, List.of(condition)))
+                .under(rows -> new BoundQuery.Filter(rows, condition));
+        case BoundQuery.Barrier(var input) -> of(input, needed).under(BoundQuery.Barrier::new);
+        case BoundQuery.Project project -> project(project, needed);
+        case BoundQuery.Sort sort -> sort(sort, needed);
+        case Join join -> join(join, needed);
+        default -> throw new IllegalArgumentException("locks do not pass " + query.getClass());
+      };
+    }
+
+    private static BitSet with(BitSet needed, List<BoundExpression> expressions) {
+      BitSet all = (BitSet) needed.clone();
+      expressions.forEach(expression -> Conjuncts.columns(expression, all));
+      return all;
+    }
+
+    private static LockPlan input(BoundQuery query, BitSet needed, @Nullable TableAccess locked) {
+      List<OutputColumn> columns = query.columns();
+      int[] places = IntStream.range(0, columns.size()).map(i -> needed.get(i) ? i : -1).toArray();
+      return new LockPlan(
+          query,
+          List.of(new Input(columns, places, locked)),
+          rows -> new BoundQuery.Given("", columns, List.of(rows.next())));
+    }
+
+    private LockPlan scan(BoundQuery.Scan scan, BitSet needed) {
+      RowLock lock = Objects.requireNonNull(scan.lock());
+      List<Integer> columns = needed.stream().boxed().toList();
+      TableAccess locked =
+          new TableAccess(scan.relation(), columns, List.of(), Long.MAX_VALUE, lock);
+      BitSet read = (BitSet) needed.clone();
+      context.profile(scan.relation()).rowIdentity().forEach(read::set);
+      return input(
+          new BoundQuery.Scan(scan.relation(), scan.columns(), lock.defer()), read, locked);
+    }
+
+    private LockPlan project(BoundQuery.Project project, BitSet needed) {
+      List<BoundExpression> own = new ArrayList<>(project.expressions());
+      for (int i = needed.nextClearBit(0); i < own.size(); i = needed.nextClearBit(i + 1)) {
+        BoundExpression unused = own.get(i);
+        if (Repeatable.is(unused)) {
+          own.set(
+              i, new BoundExpression.Constant(unused.at(), unused.type(), unused.modifier(), null));
+        }
+      }
+      LockPlan below = of(project.input(), with(new BitSet(), own));
+      List<OutputColumn> columns = new ArrayList<>(project.columns());
+      List<BoundExpression> expressions = new ArrayList<>(own);
+      int[] places = new int[below.candidates.columns().size()];
+      for (int at : below.carried().stream().toArray()) {
+        places[at] = columns.size();
+        columns.add(below.candidates.columns().get(at));
+        expressions.add(Conjuncts.column(below.candidates, at));
+      }
+      return new LockPlan(
+          new BoundQuery.Project(below.candidates, columns, expressions),
+          Lists.map(below.inputs, input -> input.moved(at -> places[at])),
+          rows -> new BoundQuery.Project(below.recheck.apply(rows), project.columns(), own));
+    }
+
+    private LockPlan sort(BoundQuery.Sort sort, BitSet needed) {
+      LockPlan below = of(sort.input(), with(needed, Lists.map(sort.keys(), SortKey::expression)));
+      return new LockPlan(
+          new BoundQuery.Sort(below.candidates, sort.keys(), below.candidates.columns()),
+          below.inputs,
+          rows ->
+              LogicalPlans.select(
+                  below.recheck.apply(rows), IntStream.range(0, sort.columns().size())));
+    }
+
+    private LockPlan join(Join join, BitSet needed) {
+      int leftWidth = join.left().columns().size();
+      int width = join.columns().size();
+      BitSet all = with(needed, Conjuncts.of(join.condition()));
+      BitSet ofLeft = all.get(0, leftWidth);
+      if (join.lateral()) {
+        ofLeft.or(OuterReferences.columns(join.right()));
+      }
+      BitSet ofRight = all.get(leftWidth, width);
+      LockPlan left = passesLeft(join) ? of(join.left(), ofLeft) : input(join.left(), ofLeft, null);
+      LockPlan right =
+          passesRight(join) ? of(join.right(), ofRight) : input(join.right(), ofRight, null);
+      int extra = left.candidates.columns().size() - leftWidth;
+      List<OutputColumn> columns = new ArrayList<>(left.candidates.columns());
+      columns.addAll(right.candidates.columns());
+      BoundExpression condition = join.condition();
+      if (condition != null && extra > 0) {
+        condition = BoundTrees.remap(condition, at -> at < leftWidth ? at : at + extra);
+      }
+      BoundQuery joined =
+          new Join(
+              join.kind(), left.candidates, right.candidates, condition, join.lateral(), columns);
+      // The left's further columns go to the end.
+      int end = columns.size() - extra;
+      List<Input> inputs = new ArrayList<>();
+      left.inputs.forEach(
+          input -> inputs.add(input.moved(at -> at < leftWidth ? at : at - leftWidth + end)));
+      right.inputs.forEach(input -> inputs.add(input.moved(at -> at + leftWidth)));
+      IntStream order =
+          IntStream.range(0, columns.size())
+              .map(at -> at < leftWidth ? at : at < end ? at + extra : at - end + leftWidth);
+      return new LockPlan(
+          extra == 0 ? joined : LogicalPlans.select(joined, order),
+          inputs,
+          rows ->
+              new Join(
+                  join.kind(),
+                  left.recheck.apply(rows),
+                  right.recheck.apply(rows),
+                  join.condition(),
+                  join.lateral(),
+                  join.columns()));
+    }
+  }
+
+  /// Returns the columns of the candidates that are its inputs'.
+  public BitSet carried() {
+    BitSet carried = new BitSet();
+    inputs.forEach(input -> IntStream.of(input.places).filter(at -> at >= 0).forEach(carried::set));
+    return carried;
+  }
+
+  /// Returns the plan of a step over this one's query that leaves its columns as they are.
+  private LockPlan under(Function<BoundQuery, BoundQuery> step) {
+    return new LockPlan(step.apply(candidates), inputs, recheck.andThen(step));
+  }
+}

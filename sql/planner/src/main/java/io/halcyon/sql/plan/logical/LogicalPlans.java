@@ -1,0 +1,142 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Filter;
+import io.halcyon.sql.bound.BoundQuery.Group;
+import io.halcyon.sql.bound.BoundQuery.Join;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.QueryParts;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Builds and traverses logical plans. Stateless.
+
+public final class LogicalPlans {
+  private LogicalPlans() {}
+
+  /// Returns the rows that meet predicates; the input itself if there are none.
+  public static BoundQuery filter(BoundQuery input, List<BoundExpression> predicates) {
+    return predicates.isEmpty() ? input : new Filter(input, Conjuncts.all(predicates));
+  }
+
+  /// Returns a join with other conjuncts as its condition.
+  public static Join withCondition(Join join, List<BoundExpression> on) {
+    return new Join(
+        join.kind(),
+        join.left(),
+        join.right(),
+        Conjuncts.allOrNull(on),
+        join.lateral(),
+        join.columns());
+  }
+
+  /// Returns some columns of an input.
+  public static Project select(BoundQuery input, IntStream indexes) {
+    List<Integer> columns = indexes.boxed().toList();
+    return new Project(
+        input,
+        Lists.map(columns, input.columns()::get),
+        Lists.map(columns, at -> Conjuncts.column(input, at)));
+  }
+
+  public static Project project(BoundQuery input, List<BoundExpression> expressions) {
+    return new Project(input, unnamed(expressions), List.copyOf(expressions));
+  }
+
+  public static Group group(
+      BoundQuery input, List<BoundExpression> keys, List<BoundExpression.Aggregate> aggregates) {
+    List<BoundExpression> all = new ArrayList<>(keys);
+    all.addAll(aggregates);
+    return new Group(input, unnamed(all), List.copyOf(keys), List.copyOf(aggregates));
+  }
+
+  private static List<OutputColumn> unnamed(List<BoundExpression> expressions) {
+    return Lists.map(expressions, each -> new OutputColumn("", each.type(), each.modifier()));
+  }
+
+  /// Returns a modifiable list of references to a range of an input's columns.
+  public static List<BoundExpression> columns(BoundQuery input, int from, int to) {
+    List<BoundExpression> columns = new ArrayList<>();
+    for (int i = from; i < to; i++) {
+      columns.add(Conjuncts.column(input, i));
+    }
+    return columns;
+  }
+
+  /// Returns `coalesce(count, otherwise)`.
+  public static BoundExpression countOr(BoundExpression count, long otherwise) {
+    return new BoundExpression.Coalesce(
+        count.at(),
+        Types.INT8,
+        -1,
+        List.of(count, new Constant(count.at(), Types.INT8, -1, otherwise)));
+  }
+
+  /// Returns whether a plan is one stored table with predicates that its scan can check.
+  public static boolean isTable(BoundQuery plan) {
+    return switch (plan) {
+      case BoundQuery.Scan scan -> !scan.relation().kind().computed();
+      case Filter filter -> Conjuncts.movable(filter.condition()) && isTable(filter.input());
+      case BoundQuery.Barrier barrier -> isTable(barrier.input());
+      default -> false;
+    };
+  }
+
+  /// Returns a node's inputs, without what is planned separately: subqueries, the right of a
+  /// lateral join, and `WITH` queries.
+  public static List<BoundQuery> inputs(BoundQuery node) {
+    return switch (node) {
+      case Join join when join.lateral() -> List.of(join.left());
+      case BoundQuery.CommonTable _ -> List.of();
+      default -> Lists.map(QueryParts.inputs(node), QueryParts.Input::query);
+    };
+  }
+
+  /// Returns a node over other {@link #inputs} that have the same columns.
+  public static BoundQuery withInputs(BoundQuery node, List<BoundQuery> inputs) {
+    BoundQuery input = inputs.getFirst();
+    return switch (node) {
+      case Join join ->
+          new Join(
+              join.kind(),
+              input,
+              join.lateral() ? join.right() : inputs.getLast(),
+              join.condition(),
+              join.lateral(),
+              join.columns());
+      case BoundQuery.SetOperation set ->
+          new BoundQuery.SetOperation(
+              set.operator(), set.all(), input, inputs.getLast(), set.columns());
+      case BoundQuery.Recursion step ->
+          new BoundQuery.Recursion(
+              input, inputs.getLast(), step.all(), step.working(), step.columns());
+      case Filter step -> new Filter(input, step.condition());
+      case BoundQuery.Barrier _ -> new BoundQuery.Barrier(input);
+      case Project step -> new Project(input, step.columns(), step.expressions());
+      case Group step -> new Group(input, step.columns(), step.keys(), step.aggregates());
+      case BoundQuery.GroupingSets step ->
+          new BoundQuery.GroupingSets(
+              input, step.columns(), step.keys(), step.sets(), step.aggregates(), step.groupings());
+      case BoundQuery.Windows step -> new BoundQuery.Windows(input, step.columns(), step.calls());
+      case BoundQuery.Sort step -> new BoundQuery.Sort(input, step.keys(), step.columns());
+      case BoundQuery.Distinct _ -> new BoundQuery.Distinct(input);
+      case BoundQuery.DistinctOn step -> new BoundQuery.DistinctOn(input, step.keys());
+      case BoundQuery.Limit step -> new BoundQuery.Limit(input, step.count(), step.offset());
+      case BoundQuery.SingleRow _,
+          BoundQuery.Rows _,
+          BoundQuery.Scan _,
+          BoundQuery.FunctionScan _,
+          BoundQuery.CommonTable _,
+          BoundQuery.Changed _,
+          BoundQuery.Given _,
+          BoundQuery.Working _ ->
+          throw new IllegalArgumentException("a leaf has no inputs");
+    };
+  }
+}

@@ -1,0 +1,93 @@
+package io.halcyon.sql.plan.logical;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Join.Kind;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Parts a query that looks at the row around it into one that does not, and the conditions by
+/// which it did: these are pulled up through its steps until they stand above it, where they can be
+/// those of a join (Galindo-Legaria and Joshi, Orthogonal Optimization of Subqueries and
+/// Aggregation, 2001, section 2.3).
+///
+/// @param rows does not look at the row right around it; perhaps at those around that
+/// @param conditions over its columns and, a level up, those of the row around; at least one
+public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
+  /// Returns the parts of a query; null if it looks around in another way.
+  public static @Nullable Unnesting of(BoundQuery query) {
+    List<BoundExpression> conditions = new ArrayList<>();
+    BoundQuery rows = pull(query, conditions);
+    return rows == null || conditions.isEmpty() ? null : new Unnesting(rows, conditions);
+  }
+
+  private static @Nullable BoundQuery pull(BoundQuery query, List<BoundExpression> pulled) {
+    if (OuterReferences.columns(query).isEmpty()) {
+      return query;
+    }
+    return switch (query) {
+      case BoundQuery.Filter(var input, var condition) -> {
+        BoundQuery rows = pull(input, pulled);
+        List<BoundExpression> kept = kept(condition, pulled);
+        yield rows == null || kept == null
+            ? null
+            : kept.isEmpty() ? rows : new BoundQuery.Filter(rows, Conjuncts.all(kept));
+      }
+      case BoundQuery.Join join when !join.lateral() -> join(join, pulled);
+      default -> null;
+    };
+  }
+
+  /// Pulls conditions up that look at the row around.
+  ///
+  /// @return the others; null if one cannot be moved
+  private static @Nullable List<BoundExpression> kept(
+      @Nullable BoundExpression condition, List<BoundExpression> pulled) {
+    List<BoundExpression> kept = new ArrayList<>();
+    for (BoundExpression each : Conjuncts.of(condition)) {
+      if (OuterReferences.columns(each).isEmpty()) {
+        kept.add(each);
+      } else if (Conjuncts.movable(each)) {
+        pulled.add(each);
+      } else {
+        return null;
+      }
+    }
+    return kept;
+  }
+
+  private static @Nullable BoundQuery join(BoundQuery.Join join, List<BoundExpression> pulled) {
+    List<BoundExpression> ofRight = new ArrayList<>();
+    BoundQuery left = pull(join.left(), pulled);
+    BoundQuery right = pull(join.right(), ofRight);
+    List<BoundExpression> on = kept(join.condition(), join.kind() == Kind.INNER ? pulled : ofRight);
+    boolean whole = join.kind() == Kind.INNER || (join.kind() == Kind.LEFT && ofRight.isEmpty());
+    if (left == null || right == null || on == null || !whole) {
+      return null;
+    }
+    int leftWidth = left.columns().size();
+    ofRight.forEach(condition -> pulled.add(BoundTrees.shift(condition, leftWidth)));
+    return new BoundQuery.Join(
+        join.kind(), left, right, on.isEmpty() ? null : Conjuncts.all(on), false, join.columns());
+  }
+
+  /// Returns the conditions as those of a join with the rows around.
+  ///
+  /// @param width how many columns these have, which come first
+  public List<BoundExpression> over(int width) {
+    return Guards.around(
+        conditions.stream().map(condition -> over(condition, width)).toList(), width);
+  }
+
+  private static BoundExpression over(BoundExpression expression, int width) {
+    if (expression instanceof BoundExpression.Column column) {
+      return column.levelsUp() == 0
+          ? BoundTrees.shift(column, width)
+          : BoundTrees.raise(column, -1);
+    }
+    return BoundTrees.replaceChildren(expression, child -> over(child, width));
+  }
+}

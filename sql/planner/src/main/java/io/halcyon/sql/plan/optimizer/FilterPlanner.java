@@ -1,0 +1,225 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.RowMembership;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Filter;
+import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.plan.estimate.CardinalityEstimator;
+import io.halcyon.sql.plan.estimate.Estimate;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.SemiJoinToInnerJoin;
+import io.halcyon.sql.plan.rule.SubqueryToSemiJoin;
+import io.halcyon.sql.statistics.Selectivity;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans a filter that rules have pushed as far as it goes. Its plain conjuncts are checked first,
+/// by the scan if there is one; then come semi joins, and last volatile and correlated conjuncts.
+
+record FilterPlanner(Planner planner) {
+  /// A subquery may drive the read of rows that are this many times as numerous.
+  private static final double DRIVING_RATIO_MIN = 5;
+
+  PhysicalPlan plan(Filter filter, RequiredProperties required) {
+    List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
+    List<BoundExpression> plain = new ArrayList<>();
+    List<BoundExpression> last = new ArrayList<>();
+    List<SubqueryToSemiJoin> joins = new ArrayList<>();
+    // The scan checks them all, so that it locks no more rows than are wanted.
+    boolean beforeLocks =
+        required.rowsMax() < RequiredProperties.ALL
+            && filter.input() instanceof BoundQuery.Scan scan
+            && scan.locks()
+            && VolatileCalls.in(conjuncts).leaveNoTrace();
+    for (BoundExpression conjunct : conjuncts) {
+      if (beforeLocks || planner.rules().isPushable(conjunct)) {
+        plain.add(conjunct);
+        continue;
+      }
+      SubqueryToSemiJoin join =
+          planner.context().isEnabled(RuleName.SUBQUERY_TO_SEMI_JOIN)
+              ? SubqueryToSemiJoin.of(conjunct, filter.columns().size())
+              : null;
+      if (join != null) {
+        joins.add(join);
+      } else {
+        (Conjuncts.movable(conjunct) ? plain : last).add(conjunct);
+      }
+    }
+    if (joins.isEmpty() && last.isEmpty()) {
+      return plain(filter.input(), plain, required);
+    }
+    RequiredProperties above =
+        required.reading(last).reading(Lists.map(joins, SubqueryToSemiJoin::condition));
+    BoundQuery input = LogicalPlans.filter(filter.input(), plain);
+    PhysicalPlan filtered =
+        finish(input, plain(filter.input(), plain, above.beforeFilter()), joins, last, above);
+    PhysicalPlan driven = drivenBySubquery(input, joins, last, above);
+    return driven != null && costOfWanted(driven, required) < costOfWanted(filtered, required)
+        ? driven
+        : filtered;
+  }
+
+  private static double costOfWanted(PhysicalPlan plan, RequiredProperties required) {
+    return plan.stoppedAfter((double) required.rowsWanted(plan.sorted())).cost().total();
+  }
+
+  PhysicalPlan plain(
+      BoundQuery input, List<BoundExpression> predicates, RequiredProperties required) {
+    return switch (input) {
+      case BoundQuery.Scan scan ->
+          new ScanPlanner(planner, scan).plan(withFirstFields(scan, predicates), required);
+      case Project project ->
+          new ProjectPlanner(planner).plan(project, List.copyOf(predicates), required);
+      default ->
+          check(
+              input,
+              planner.plan(input, required.beforeFilter().reading(predicates)),
+              predicates,
+              required);
+    };
+  }
+
+  /// Adds `a IN (SELECT …)`, which an index can serve, for each selective `(a, b) IN (SELECT …)`.
+  private List<BoundExpression> withFirstFields(
+      BoundQuery.Scan scan, List<BoundExpression> predicates) {
+    List<BoundExpression> all = new ArrayList<>(predicates);
+    for (BoundExpression predicate : predicates) {
+      QuantifiedArray in = RowMembership.ofFirstField(predicate);
+      if (in != null
+          && planner.rules().isPushable(in)
+          && in.array() instanceof Subquery values
+          && isMuchSmaller(values.query(), scan)) {
+        all.add(in);
+      }
+    }
+    return all;
+  }
+
+  private boolean isMuchSmaller(BoundQuery subquery, BoundQuery input) {
+    return planner.estimator().ofSubquery(subquery).rows() * DRIVING_RATIO_MIN
+        <= planner.estimator().of(input).rows();
+  }
+
+  /// Returns a plan that checks predicates on each row of another.
+  PhysicalPlan check(
+      BoundQuery node,
+      PhysicalPlan input,
+      List<BoundExpression> predicates,
+      RequiredProperties required) {
+    if (predicates.isEmpty()) {
+      return input;
+    }
+    return input
+        .under(
+            new PhysicalOperator.Filter(
+                input, List.copyOf(predicates), required.rowsWanted(input.sorted())))
+        .estimated(
+            input.rows() * planner.estimator().selectivity(node, predicates),
+            input
+                .cost()
+                .plus(
+                    input.rows() * CostModel.ROW
+                        + planner.subqueries().of(predicates, input.rows())));
+  }
+
+  private @Nullable PhysicalPlan drivenBySubquery(
+      BoundQuery input,
+      List<SubqueryToSemiJoin> joins,
+      List<BoundExpression> last,
+      RequiredProperties required) {
+    for (int i = 0; i < joins.size() && planner.explores(RuleName.SEMI_JOIN_TO_INNER_JOIN); i++) {
+      SubqueryToSemiJoin join = joins.get(i);
+      BoundQuery inner =
+          isMuchSmaller(join.rows(), input) ? SemiJoinToInnerJoin.apply(input, join) : null;
+      if (inner != null && VolatileCalls.in(input).isEmpty()) {
+        List<SubqueryToSemiJoin> others = new ArrayList<>(joins);
+        if (join.hasOnlyKeys(input.columns().size())) {
+          others.remove(i);
+        }
+        BoundQuery joined = planner.rewrite(inner);
+        return finish(
+            joined, planner.plan(joined, required.beforeFilter()), others, last, required);
+      }
+    }
+    return null;
+  }
+
+  private PhysicalPlan finish(
+      BoundQuery node,
+      PhysicalPlan input,
+      List<SubqueryToSemiJoin> joins,
+      List<BoundExpression> last,
+      RequiredProperties required) {
+    List<BoundExpression> checked = new ArrayList<>(last);
+    PhysicalPlan rows = input;
+    for (SubqueryToSemiJoin join : joins) {
+      PhysicalPlan joined = semiJoin(node, rows, join, required);
+      // To sort the first rows again, all would have to be read.
+      if (rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL) {
+        checked.add(join.condition());
+      } else {
+        rows = joined;
+      }
+    }
+    return check(node, rows, checked, required);
+  }
+
+  private PhysicalPlan semiJoin(
+      BoundQuery node, PhysicalPlan input, SubqueryToSemiJoin join, RequiredProperties required) {
+    int width = node.columns().size();
+    Estimate estimate = planner.estimator().of(node);
+    double selectivity =
+        CardinalityEstimator.join(
+                    join.kind(),
+                    estimate,
+                    width,
+                    planner.estimator().ofSubquery(join.rows()),
+                    join.on())
+                .rows()
+            / estimate.rows();
+    JoinInput left =
+        JoinInput.fixed(
+            input.stoppedAfter(
+                required.rowsWanted(input.sorted()) / Math.min(selectivity, Selectivity.UNKNOWN)),
+            estimate);
+    JoinMethodSelector methods =
+        new JoinMethodSelector(
+            planner,
+            required.underLimit() && (input.sorted() || required.order().isEmpty()),
+            input.sorted());
+    double rows = left.plan().rows() * selectivity;
+    PhysicalPlan plan =
+        methods.join(join.kind(), left, right(join, width), join.on(), rows, required.needed());
+    SubqueryToSemiJoin distinct =
+        join.hasOnlyKeys(width) && LogicalPlans.isTable(planner.rewrite(join.rows()))
+            ? join.onDistinctKeys(width)
+            : null;
+    boolean looksUp =
+        plan.operator() instanceof PhysicalOperator.HashJoin hash
+            && hash.restriction() != null
+            && hash.restriction().isLookup();
+    return distinct == null || looksUp
+        ? plan
+        : plan.orCheaper(
+            methods.join(
+                join.kind(), left, right(distinct, width), distinct.on(), rows, required.needed()));
+  }
+
+  private JoinInput right(SubqueryToSemiJoin join, int leftWidth) {
+    BitSet needed =
+        Conjuncts.columns(join.on()).get(leftWidth, leftWidth + join.rows().columns().size());
+    return JoinInput.of(planner, planner.rewrite(join.rows()), RequiredProperties.of(needed));
+  }
+}

@@ -1,0 +1,147 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.ScanSearch;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.plan.estimate.Estimate;
+import io.halcyon.sql.plan.logical.JoinKey;
+import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.Binding;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// One input of a join, with the restricted plans that have been tried for it. Serves one plan.
+
+final class JoinInput {
+  private final PhysicalPlan plan;
+  private final Estimate estimate;
+  private final @Nullable BoundQuery node;
+  private final BitSet needed;
+  private final Map<List<Shape>, Restricted> restricted = new HashMap<>();
+
+  private record Shape(BoundExpression column, int arrayType, int values, boolean byIndex) {}
+
+  /// A plan for the rows whose keys are in some arrays.
+  record Restricted(PhysicalPlan plan, List<RuntimeValue> arrays) {
+    List<Binding> bindings(List<JoinKey> keys) {
+      return IntStream.range(0, keys.size())
+          .mapToObj(i -> new Binding(arrays.get(i), Binding.Summary.VALUES, keys.get(i).left()))
+          .toList();
+    }
+  }
+
+  private JoinInput(
+      PhysicalPlan plan, Estimate estimate, @Nullable BoundQuery node, BitSet needed) {
+    this.plan = plan;
+    this.estimate = estimate.withRows(plan.rows());
+    this.node = node;
+    this.needed = needed;
+  }
+
+  static JoinInput of(Planner planner, BoundQuery node, RequiredProperties required) {
+    boolean restrictable = LogicalPlans.isTable(node) || Repeatable.is(node);
+    return new JoinInput(
+        planner.plan(node, required),
+        planner.estimator().of(node),
+        restrictable ? node : null,
+        required.needed());
+  }
+
+  /// Returns an input that has only one plan.
+  static JoinInput fixed(PhysicalPlan plan, Estimate estimate) {
+    return new JoinInput(plan, estimate, null, new BitSet());
+  }
+
+  PhysicalPlan plan() {
+    return plan;
+  }
+
+  Estimate estimate() {
+    return estimate;
+  }
+
+  boolean isTable() {
+    return node != null && LogicalPlans.isTable(node);
+  }
+
+  boolean locks() {
+    return node != null && ScanSearch.any(node, scan -> scan.lock() != null);
+  }
+
+  /// Returns whether a rule may plan it again with further predicates.
+  boolean allows(Planner planner, RuleName rule) {
+    return node != null
+        && (isTable()
+            ? planner.context().isEnabled(rule)
+            : planner.explores(rule) && !(planner.isReplanning() && hasJoin(node)));
+  }
+
+  private static boolean hasJoin(BoundQuery node) {
+    return node instanceof BoundQuery.Join
+        || Lists.any(LogicalPlans.inputs(node), JoinInput::hasJoin);
+  }
+
+  PhysicalPlan filtered(Planner planner, List<BoundExpression> predicates) {
+    return planner.replan(
+        LogicalPlans.filter(Objects.requireNonNull(node), predicates),
+        RequiredProperties.of(needed));
+  }
+
+  /// Returns a plan that reads a table along an index on a key; null if there is none.
+  @Nullable PhysicalPlan ascending(Planner planner, BoundExpression key) {
+    PhysicalPlan ordered =
+        node != null && isTable()
+            ? planner.plan(
+                node,
+                RequiredProperties.of(needed).ordered(List.of(new SortKey(key, false, false))))
+            : null;
+    return ordered != null && ordered.sorted() ? ordered : null;
+  }
+
+  /// @param values how many are expected for each key
+  /// @param byIndex false to check the keys on each row even where an index has them
+  Restricted restricted(
+      Planner planner, List<JoinKey> keys, List<Integer> values, boolean byIndex) {
+    List<Shape> shapes = new ArrayList<>();
+    keys.forEach(key ->
+        shapes.add(
+            new Shape(key.right(), key.arrayType().oid(), values.get(shapes.size()), byIndex)));
+    return restricted.computeIfAbsent(
+        shapes,
+        _ -> {
+          List<RuntimeValue> arrays = new ArrayList<>();
+          List<BoundExpression> predicates = new ArrayList<>();
+          for (JoinKey key : keys) {
+            arrays.add(planner.context().runtimeValue(key.arrayType(), values.get(arrays.size())));
+            BoundExpression among = key.restriction(arrays.getLast());
+            predicates.add(
+                byIndex ? among : new BoundExpression.IsTruth(among.at(), among, true, false));
+          }
+          return new Restricted(filtered(planner, predicates), arrays);
+        });
+  }
+
+  /// Returns whether runtime values bound all that a plan reads, so that it may run for each batch.
+  static boolean seeks(PhysicalPlan plan) {
+    return switch (plan.operator()) {
+      case PhysicalOperator.Scan scan ->
+          Lists.any(scan.bounds(), bound -> BoundTrees.has(bound, RuntimeValue.class));
+      case PhysicalOperator other ->
+          !other.inputs().isEmpty() && other.inputs().stream().allMatch(JoinInput::seeks);
+    };
+  }
+}

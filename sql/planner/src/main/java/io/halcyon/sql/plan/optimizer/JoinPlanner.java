@@ -1,0 +1,75 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Join;
+import io.halcyon.sql.bound.BoundQuery.Join.Kind;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.plan.estimate.CardinalityEstimator;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.Guards;
+import io.halcyon.sql.plan.logical.JoinGraph;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.CommuteRightJoin;
+import java.util.BitSet;
+import java.util.List;
+
+/// Plans joins. Inner joins are reordered; outer and lateral joins keep their place.
+
+record JoinPlanner(Planner planner) {
+  PhysicalPlan plan(Join join, RequiredProperties required) {
+    if (join.lateral()) {
+      return lateral(join, required);
+    }
+    if (join.kind() == Kind.INNER) {
+      JoinGraph graph = JoinGraph.of(join);
+      JoinEnumerator orders =
+          new JoinEnumerator(planner, graph, required.unordered(required.needed()));
+      PhysicalPlan best =
+          new PushTopNThroughJoin(planner).inner(graph, orders, orders.best(), required);
+      return new FilterPlanner(planner).check(join, best, graph.residual(), required);
+    }
+    PhysicalPlan plan = outer(join, required);
+    BoundQuery commuted =
+        planner.explores(RuleName.COMMUTE_RIGHT_JOIN) ? CommuteRightJoin.apply(join) : null;
+    return commuted == null ? plan : plan.orCheaper(planner.plan(commuted, required));
+  }
+
+  private PhysicalPlan outer(Join join, RequiredProperties required) {
+    int leftWidth = join.left().columns().size();
+    List<BoundExpression> on = Guards.around(Conjuncts.of(join.condition()), leftWidth);
+    BitSet read = required.reading(on).needed();
+    RequiredProperties ofLeft = required.unordered(read.get(0, leftWidth));
+    JoinInput first =
+        new PushTopNThroughJoin(planner).preservedInput(join, ofLeft.needed(), required);
+    JoinInput left = first == null ? JoinInput.of(planner, join.left(), ofLeft) : first;
+    JoinInput right =
+        JoinInput.of(
+            planner,
+            join.right(),
+            RequiredProperties.of(read.get(leftWidth, join.columns().size())));
+    JoinKind kind = JoinKind.of(join.kind());
+    double rows =
+        CardinalityEstimator.join(kind, left.estimate(), leftWidth, right.estimate(), on).rows();
+    return new JoinMethodSelector(planner, ofLeft.underLimit(), false)
+        .join(kind, left, right, on, rows, required.needed());
+  }
+
+  private PhysicalPlan lateral(Join join, RequiredProperties required) {
+    BitSet needed = OuterReferences.columns(join.right());
+    needed.or(
+        required
+            .reading(Conjuncts.of(join.condition()))
+            .needed()
+            .get(0, join.left().columns().size()));
+    PhysicalPlan left = planner.plan(join.left(), required.unordered(needed));
+    return planner.of(
+        new PhysicalOperator.LateralJoin(left, join),
+        join,
+        required,
+        left.cost().plus(left.rows() + planner.subqueries().of(join.right(), false, left.rows())));
+  }
+}

@@ -1,0 +1,82 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Filter;
+import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.physical.Cost;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.SubqueryToSemiJoin;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Places the locking of rows after joins, filters and sorts, and below limits and select lists, so
+/// that a query locks only the rows that it returns.
+
+record LockPlanner(Planner planner) {
+  /// Returns the plan of a node if its rows are locked right above it; else null.
+  @Nullable PhysicalPlan plan(BoundQuery node, RequiredProperties required) {
+    LockPlan.Builder builder = new LockPlan.Builder(planner.context());
+    if (node instanceof Project
+        || !builder.applies(node)
+        || locksOnRead(node, required.rowsMax())) {
+      return null;
+    }
+    LockPlan locks = builder.of(node, required.needed());
+    BitSet read = locks.carried();
+    read.or(required.needed());
+    PhysicalPlan candidates =
+        planner.plan(
+            locks.candidates(),
+            new RequiredProperties(
+                read,
+                required.order(),
+                required.rowsMax(),
+                RequiredProperties.ALL,
+                null,
+                required.underLimit()));
+    return new PhysicalPlan(
+        new PhysicalOperator.Lock(
+            candidates, locks, required.needed(), required.rowsWanted(candidates.sorted())),
+        node.columns(),
+        candidates.rows(),
+        candidates.width(),
+        candidates
+            .cost()
+            .plus(new Cost(CostModel.ROUND_TRIP, CostModel.ROUND_TRIP + candidates.rows(), 1)),
+        candidates.sorted());
+  }
+
+  /// Returns whether a node is one scan that checks all predicates and locks its rows itself.
+  private boolean locksOnRead(BoundQuery node, long rowsMax) {
+    return switch (node) {
+      case BoundQuery.Scan scan -> locksOnRead(scan, List.of(), rowsMax);
+      case Filter(BoundQuery.Scan scan, var condition) -> {
+        List<BoundExpression> predicates = Conjuncts.of(condition);
+        yield !Lists.any(
+                predicates,
+                each ->
+                    !Conjuncts.movable(each)
+                        || SubqueryToSemiJoin.of(each, scan.columns().size()) != null)
+            && locksOnRead(scan, predicates, rowsMax);
+      }
+      case Project project -> locksOnRead(project.input(), rowsMax);
+      case BoundQuery.Barrier barrier -> locksOnRead(barrier.input(), rowsMax);
+      case BoundQuery.Sort sort -> locksOnRead(sort.input(), rowsMax);
+      default -> false;
+    };
+  }
+
+  private boolean locksOnRead(
+      BoundQuery.Scan scan, List<BoundExpression> predicates, long rowsMax) {
+    return planner
+        .context()
+        .locksOnRead(new TableAccess(scan.relation(), List.of(), predicates, rowsMax, scan.lock()));
+  }
+}

@@ -1,0 +1,316 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Filter;
+import io.halcyon.sql.bound.BoundQuery.Group;
+import io.halcyon.sql.bound.BoundQuery.Join;
+import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.plan.estimate.CardinalityEstimator;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.logical.PlanningContext;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.Cost;
+import io.halcyon.sql.plan.physical.LimitBounds;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.PostponeProjection;
+import io.halcyon.sql.plan.rule.Rewriter;
+import io.halcyon.sql.plan.rule.RuleContext;
+import io.halcyon.sql.value.Batch;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Chooses operators for a logical plan from the root down, passing {@link RequiredProperties} to
+/// each input. Serves one plan.
+
+final class Planner {
+  /// After this many nodes, no more alternatives are tried that plan a whole subtree again.
+  private static final int EXPLORED_NODES_MAX = 1_000;
+
+  private final PlanningContext context;
+  private final Rewriter rewriter;
+  private final FragmentPlanner fragments;
+  private final SubqueryCosts subqueries;
+  private int plannedNodes;
+  private int replanning;
+
+  /// @param query of which all that is planned is a part
+  Planner(PlanningContext context, BoundQuery query) {
+    this(context, query, 0);
+  }
+
+  /// @param depth of a subquery that is planned only for its cost
+  Planner(PlanningContext context, BoundQuery query, int depth) {
+    this.subqueries = new SubqueryCosts(context, depth);
+    this.fragments = new FragmentPlanner(context, query);
+    this.context = context;
+    this.rewriter = new Rewriter(context);
+  }
+
+  PlanningContext context() {
+    return context;
+  }
+
+  FragmentPlanner fragments() {
+    return fragments;
+  }
+
+  SubqueryCosts subqueries() {
+    return subqueries;
+  }
+
+  RuleContext rules() {
+    return rewriter.context();
+  }
+
+  CardinalityEstimator estimator() {
+    return rules().estimator();
+  }
+
+  /// Returns whether the alternative that a rule proposes is to be tried.
+  boolean explores(RuleName rule) {
+    return plannedNodes < EXPLORED_NODES_MAX && context.isEnabled(rule);
+  }
+
+  /// Returns whether an input of a join is being planned again. Doing the same for the subtrees
+  /// within it would take exponential time.
+  boolean isReplanning() {
+    return replanning > 0;
+  }
+
+  /// Plans an input of a join again, with further predicates.
+  PhysicalPlan replan(BoundQuery restricted, RequiredProperties required) {
+    replanning++;
+    PhysicalPlan plan = optimize(restricted, required);
+    replanning--;
+    return plan;
+  }
+
+  BoundQuery rewrite(BoundQuery query) {
+    return rewriter.rewrite(query);
+  }
+
+  /// Rewrites a query and plans it.
+  PhysicalPlan optimize(BoundQuery query, RequiredProperties required) {
+    return plan(rewrite(query), required);
+  }
+
+  PhysicalPlan plan(BoundQuery node, RequiredProperties required) {
+    plannedNodes++;
+    context.checkCancelled();
+    BoundQuery postponed =
+        node instanceof BoundQuery.Sort sort && required.rowsMax() < RequiredProperties.ALL
+            ? PostponeProjection.postponed(sort, true)
+            : null;
+    if (postponed != null) {
+      return plan(postponed, required);
+    }
+    PhysicalPlan locked = new LockPlanner(this).plan(node, required);
+    if (locked != null) {
+      return locked;
+    }
+    return switch (node) {
+      case BoundQuery.SingleRow _,
+          BoundQuery.Rows _,
+          BoundQuery.FunctionScan _,
+          BoundQuery.Given _,
+          BoundQuery.Working _,
+          BoundQuery.Changed _ ->
+          of(new PhysicalOperator.Source(node), node, required, Cost.ZERO);
+      case BoundQuery.Scan scan -> new ScanPlanner(this, scan).plan(List.of(), required);
+      case Filter filter -> new FilterPlanner(this).plan(filter, required);
+      case BoundQuery.Barrier barrier -> plan(barrier.input(), required);
+      case Project project -> new ProjectPlanner(this).plan(project, List.of(), required);
+      case Join join -> new JoinPlanner(this).plan(join, required);
+      case Group group -> new AggregatePlanner(this).plan(group, required);
+      case BoundQuery.GroupingSets group -> new AggregatePlanner(this).plan(group, required);
+      case BoundQuery.Distinct distinct -> new AggregatePlanner(this).plan(distinct, required);
+      case BoundQuery.DistinctOn distinct -> distinctOn(distinct, required);
+      case BoundQuery.Windows windows -> windows(windows, required);
+      case BoundQuery.Sort sort -> sort(sort, required);
+      case BoundQuery.Limit limit -> limit(limit, required);
+      case BoundQuery.SetOperation set -> setOperation(set, required);
+      case BoundQuery.CommonTable table -> commonTable(table, required);
+      case BoundQuery.Recursion recursion -> recursion(recursion, required);
+    };
+  }
+
+  /// Returns the unordered plan in which an operator gives the rows of a logical node.
+  ///
+  /// @param cost without that of passing the rows on
+  PhysicalPlan of(
+      PhysicalOperator operator, BoundQuery node, RequiredProperties required, Cost cost) {
+    double rows = estimator().of(node).rows();
+    return new PhysicalPlan(
+        operator,
+        node.columns(),
+        rows,
+        CostModel.width(node.columns(), required.needed()),
+        cost.plus(rows * CostModel.ROW),
+        false);
+  }
+
+  /// Plans exactly the first rows of a node, in order.
+  PhysicalPlan firstRows(BoundQuery node, BitSet needed, Ranking ranking) {
+    PhysicalPlan input =
+        plan(
+            node,
+            RequiredProperties.of(needed)
+                .ordered(ranking.keys())
+                .limited(ranking.count())
+                .ranked(ranking));
+    return input.sorted()
+        ? limited(input, new LimitBounds(0, ranking.count()))
+        : sorted(input, ranking.keys(), ranking.count());
+  }
+
+  static PhysicalPlan limited(PhysicalPlan input, LimitBounds bounds) {
+    return input
+        .under(new PhysicalOperator.Limit(input, bounds))
+        .estimated(
+            Math.min((double) bounds.count(), input.rows() - bounds.offset()),
+            input.cost().fraction(bounds.end() / input.rows()));
+  }
+
+  private static PhysicalPlan sorted(PhysicalPlan input, List<SortKey> keys, long rowsMax) {
+    return input
+        .under(new PhysicalOperator.Sort(input, keys, rowsMax))
+        .estimated(
+            Math.min(input.rows(), (double) rowsMax),
+            input.cost().plus(CostModel.sort(input.rows(), (double) rowsMax)).blocking());
+  }
+
+  static PhysicalPlan rearranged(PhysicalPlan input, IntStream order) {
+    List<Integer> places = order.boxed().toList();
+    return new PhysicalPlan(
+        new PhysicalOperator.Rearrange(input, places),
+        Lists.map(places, input.columns()::get),
+        input.rows(),
+        input.width(),
+        input.cost(),
+        input.sorted());
+  }
+
+  private PhysicalPlan sort(BoundQuery.Sort sort, RequiredProperties required) {
+    boolean same = required.order().isEmpty() || required.order().equals(sort.keys());
+    RequiredProperties below = (same ? required : required.beforeFilter()).ordered(sort.keys());
+    // Any number of candidates may turn out to be gone when they are locked.
+    long kept =
+        LockPlan.reaches(sort, RowLock::deferred) ? RequiredProperties.ALL : below.rowsMax();
+    PhysicalPlan input =
+        plan(
+            sort.input(),
+            below.ranked(kept < Batch.ROWS ? new Ranking(sort.keys(), (int) kept) : null));
+    PhysicalPlan rows =
+        (input.sorted() ? input : sorted(input, sort.keys(), kept)).withSorted(same);
+    int width = sort.columns().size();
+    return width == rows.columns().size() ? rows : rearranged(rows, IntStream.range(0, width));
+  }
+
+  private PhysicalPlan limit(BoundQuery.Limit limit, RequiredProperties required) {
+    LimitBounds bounds = LimitBounds.of(limit, context::value);
+    PhysicalPlan input =
+        plan(
+            limit.input(),
+            required
+                .unordered(required.needed())
+                .limited(bounds == null ? RequiredProperties.ALL : bounds.end()));
+    return (bounds == null
+            ? input.under(new PhysicalOperator.DeferredLimit(input, limit, required.needed()))
+            : limited(input, bounds))
+        .withSorted(false);
+  }
+
+  private PhysicalPlan distinctOn(BoundQuery.DistinctOn distinct, RequiredProperties required) {
+    // The binder has put a sort by the keys below it.
+    PhysicalPlan input =
+        plan(distinct.input(), required.unordered(RequiredProperties.all(distinct).needed()));
+    List<SortKey> keys =
+        Lists.map(
+            distinct.keys(), key -> new SortKey(Conjuncts.column(distinct, key), false, false));
+    return of(new PhysicalOperator.Unique(input, keys), distinct, required, input.cost());
+  }
+
+  private PhysicalPlan windows(BoundQuery.Windows windows, RequiredProperties required) {
+    BitSet passed = required.needed().get(0, windows.input().columns().size());
+    PhysicalPlan input =
+        plan(windows.input(), RequiredProperties.of(passed).reading(windows.calls()));
+    return of(
+        new PhysicalOperator.Window(input, windows),
+        windows,
+        required,
+        input.cost().plus(CostModel.sort(input.rows())).blocking());
+  }
+
+  private PhysicalPlan setOperation(BoundQuery.SetOperation set, RequiredProperties required) {
+    boolean union = set.operator() == Query.SetOperator.UNION;
+    boolean appends = union && set.all();
+    RequiredProperties below =
+        required.unordered((appends ? required : RequiredProperties.all(set)).needed());
+    Ranking ranking = appends ? required.rankingWithin(0, set.columns().size()) : null;
+    PhysicalPlan left =
+        ranking == null ? plan(set.left(), below) : firstRows(set.left(), below.needed(), ranking);
+    PhysicalPlan right =
+        ranking == null
+            ? plan(set.right(), below)
+            : firstRows(set.right(), below.needed(), ranking);
+    double rows = left.rows() + right.rows();
+    Cost cost = left.cost().plus(right.cost()).plus(appends ? 0 : rows * CostModel.HASH_INSERT);
+    if (!union) {
+      return of(
+          new PhysicalOperator.SetOperation(
+              left, right, set.operator() == Query.SetOperator.INTERSECT, set.all()),
+          set,
+          required,
+          cost);
+    }
+    PhysicalPlan both =
+        new PhysicalPlan(
+            new PhysicalOperator.Append(List.of(left, right)),
+            set.columns(),
+            rows,
+            left.width(),
+            cost,
+            false);
+    return appends ? both : both.under(new PhysicalOperator.Distinct(both));
+  }
+
+  private PhysicalPlan commonTable(BoundQuery.CommonTable table, RequiredProperties required) {
+    BoundQuery.CommonTable.Definition definition = table.definition();
+    BoundQuery query = definition.query();
+    if (query instanceof BoundQuery.Changed) {
+      return plan(query, required);
+    }
+    boolean effects = Repeatable.hasEffects(query);
+    boolean correlated = OuterReferences.in(query);
+    if (definition.references() > 1 && (effects || !(definition.inlined() || correlated))) {
+      return of(new PhysicalOperator.CommonTableScan(definition, null), table, required, Cost.ZERO);
+    }
+    BitSet needed = (definition.fenced() ? RequiredProperties.all(query) : required).needed();
+    PhysicalPlan direct =
+        optimize(query, required.unordered(needed).limited(required.rowsWanted(false)))
+            .withSorted(false);
+    return effects && !correlated
+        ? direct.under(new PhysicalOperator.CommonTableScan(definition, direct))
+        : direct;
+  }
+
+  private PhysicalPlan recursion(BoundQuery.Recursion recursion, RequiredProperties required) {
+    PhysicalPlan start = plan(recursion.start(), RequiredProperties.all(recursion));
+    PhysicalPlan step = plan(recursion.step(), RequiredProperties.all(recursion));
+    return of(
+        new PhysicalOperator.RecursiveUnion(start, step, recursion),
+        recursion,
+        required,
+        start.cost().plus(step.cost()));
+  }
+}

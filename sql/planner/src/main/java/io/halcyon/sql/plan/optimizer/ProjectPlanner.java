@@ -1,0 +1,100 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.plan.logical.Comparisons;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans a projection: prunes the expressions that nothing reads, and passes orders on to its
+/// input.
+
+record ProjectPlanner(Planner planner) {
+  /// @param predicates over the projected rows, which could not be pushed below it
+  PhysicalPlan plan(
+      Project project, List<BoundExpression> predicates, RequiredProperties required) {
+    List<BoundExpression> expressions =
+        pruned(project.expressions(), required.reading(predicates).needed());
+    List<SortKey> order = below(required.order(), expressions);
+    boolean keepsOrder = order.size() == required.order().size();
+    RequiredProperties below =
+        new RequiredProperties(
+            Conjuncts.columns(expressions),
+            order,
+            required.rowsMax(),
+            required.rowsEach(),
+            null,
+            required.underLimit() && keepsOrder);
+    if (!predicates.isEmpty() || !keepsOrder) {
+      below = below.beforeFilter();
+    }
+    PhysicalPlan input =
+        planner.plan(
+            project.input(),
+            below.ranked(predicates.isEmpty() ? below(required.ranking(), expressions) : null));
+    boolean sorted = input.sorted() && keepsOrder;
+    return new PhysicalPlan(
+        new PhysicalOperator.Project(input, expressions, predicates, required.rowsWanted(sorted)),
+        project.columns(),
+        input.rows() * planner.estimator().selectivity(project, predicates),
+        CostModel.width(project.columns(), required.needed()),
+        input
+            .cost()
+            .plus(
+                planner.subqueries().of(expressions, input.rows())
+                    + planner.subqueries().of(predicates, input.rows())),
+        sorted);
+  }
+
+  /// Replaces the expressions that are not needed and have no side effects with NULL.
+  private static List<BoundExpression> pruned(List<BoundExpression> all, BitSet needed) {
+    List<BoundExpression> pruned = new ArrayList<>(all);
+    for (int i = needed.nextClearBit(0); i < all.size(); i = needed.nextClearBit(i + 1)) {
+      BoundExpression unused = all.get(i);
+      if (Repeatable.is(unused)) {
+        pruned.set(i, new Constant(unused.at(), unused.type(), unused.modifier(), null));
+      }
+    }
+    return List.copyOf(pruned);
+  }
+
+  /// Returns a ranking of a projection's rows as one of its input's; null if there is none.
+  private static @Nullable Ranking below(
+      @Nullable Ranking ranking, List<BoundExpression> expressions) {
+    if (ranking == null
+        || !ranking.expressions().stream()
+            .allMatch(key -> Conjuncts.substitutable(key, expressions))) {
+      return null;
+    }
+    Ranking below = ranking.with(key -> Conjuncts.substitute(key, expressions::get));
+    return below.expressions().stream().allMatch(Conjuncts::movable) ? below : null;
+  }
+
+  /// Returns an order of a projection's columns as one of its input's; as much of it as there is.
+  private static List<SortKey> below(List<SortKey> order, List<BoundExpression> expressions) {
+    List<SortKey> below = new ArrayList<>();
+    for (SortKey key : order) {
+      BoundExpression.Column column = Comparisons.sortedColumn(key.expression());
+      BoundExpression.Column source =
+          column == null ? null : Comparisons.sortedColumn(expressions.get(column.index()));
+      if (source == null) {
+        return List.of();
+      }
+      below.add(
+          new SortKey(
+              BoundExpression.Relabel.collatingLike(key.expression().type(), source),
+              key.descending(),
+              key.nullsFirst()));
+    }
+    return below;
+  }
+}

@@ -1,0 +1,221 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.DerivedPredicates;
+import io.halcyon.sql.plan.logical.PlanningContext;
+import io.halcyon.sql.plan.logical.PredicateSimplifier;
+import io.halcyon.sql.plan.physical.Cost;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.statistics.Selectivity;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the read of one table with its predicates.
+
+record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
+  /// An `OR` with more operands does not get a scan for each.
+  private static final int UNION_SCANS_MAX = 8;
+
+  /// An exact search through another index may cost this many unfiltered vector index scans,
+  /// because selective predicates make those take several rounds.
+  private static final int EXACT_SEARCH_COST_FACTOR = 16;
+
+  PhysicalPlan plan(List<BoundExpression> predicates, RequiredProperties required) {
+    PhysicalPlan whole = single(predicates, required);
+    if (scan.relation().kind().computed()) {
+      return whole;
+    }
+    for (int i = 0; i < predicates.size(); i++) {
+      // A subquery might fail where the operands before it have decided.
+      if (predicates.get(i) instanceof BoundExpression.Or or
+          && or.operands().size() <= UNION_SCANS_MAX
+          && !hasSubquery(or)
+          && maySplit(or)) {
+        List<BoundExpression> others = new ArrayList<>(predicates);
+        others.remove(i);
+        PhysicalPlan union = union(or, others, whole, required);
+        if (union != null) {
+          return union;
+        }
+      }
+    }
+    return whole;
+  }
+
+  /// A row that is locked may have passed from one operand to another meanwhile.
+  private boolean maySplit(BoundExpression.Or or) {
+    int readingRows = or.operands().size() - gates(or).size();
+    return scan.lock() == null ? readingRows > 0 : readingRows == 1;
+  }
+
+  /// Returns the operands that execution evaluates before it reads, such as a user's stable
+  /// function. If one is true, only its scan runs; otherwise its scan reads nothing.
+  private static List<BoundExpression> gates(BoundExpression.Or or) {
+    return Lists.filter(or.operands(), PredicateSimplifier::isRowIndependent);
+  }
+
+  /// Returns a scan for each operand, which excludes the rows of those before it; null unless that
+  /// reads much less.
+  private @Nullable PhysicalPlan union(
+      BoundExpression.Or or,
+      List<BoundExpression> others,
+      PhysicalPlan whole,
+      RequiredProperties required) {
+    List<PhysicalPlan> scans = new ArrayList<>();
+    List<BoundExpression> gates = gates(or);
+    for (BoundExpression operand : Conjuncts.union(gates, or.operands())) {
+      List<BoundExpression> own = Conjuncts.of(operand);
+      own.addAll(others);
+      scans.add(
+          single(own, required.unordered(required.needed()).limited(required.rowsWanted(false))));
+      others.add(new BoundExpression.IsTruth(or.at(), operand, true, true));
+    }
+    double read =
+        whole.sorted()
+            ? AccessPathSelector.costOfFirst(path(whole), required.rowsMax())
+            : path(whole).cost();
+    List<PhysicalPlan> expected = scans.subList(gates.size(), scans.size());
+    if (2 * expected.stream().mapToDouble(each -> path(each).cost()).sum() >= read) {
+      return null;
+    }
+    return new PhysicalPlan(
+        new PhysicalOperator.IndexUnion(scan.relation(), List.copyOf(scans)),
+        scan.columns(),
+        whole.rows(),
+        whole.width(),
+        expected.stream().map(PhysicalPlan::cost).reduce(Cost.ZERO, Cost::plus),
+        false);
+  }
+
+  private static AccessPath path(PhysicalPlan single) {
+    return ((PhysicalOperator.Scan) single.operator()).path();
+  }
+
+  private static boolean hasSubquery(BoundExpression predicate) {
+    return BoundTrees.has(predicate, Subquery.class);
+  }
+
+  /// Plans the read by one access path.
+  PhysicalPlan single(List<BoundExpression> predicates, RequiredProperties asked) {
+    PlanningContext context = planner.context();
+    RelationDescriptor table = scan.relation();
+    RequiredProperties required =
+        asked.order().isEmpty()
+            ? asked
+            : asked.ordered(AccessPathSelector.plain(asked.order(), table));
+    List<BoundExpression> derived =
+        table.kind().computed() ? List.of() : new DerivedPredicates(context).by(predicates);
+    List<Integer> columns =
+        required.needed().get(0, scan.columns().size()).stream().boxed().toList();
+    TableAccess all =
+        new TableAccess(
+            table,
+            columns,
+            Conjuncts.union(predicates, derived),
+            RequiredProperties.ALL,
+            scan.lock());
+    List<AccessPath> paths = context.paths(all);
+    AccessPathSelector selector = new AccessPathSelector(all.conditions(), required);
+    AccessPath path = selector.choose(paths);
+    if (!required.underLimit() || required.rowsMax() < RequiredProperties.ALL) {
+      path = selector.orSorted(path, paths);
+      path = context.readsFreely() ? selector.orAtShards(path, paths) : path;
+    }
+    List<BoundExpression> bounds = List.copyOf(context.bounding(all, path));
+    Ranking ranking = required.ranking();
+    AccessPath nearest = ranking == null ? null : context.nearestPath(all, ranking);
+    if (nearest != null
+        && (bounds.isEmpty()
+            || path.costInAnyOrder() > EXACT_SEARCH_COST_FACTOR * nearest.cost())) {
+      path = nearest;
+      bounds = List.of();
+    }
+    boolean sorted = selector.delivers(path);
+    // A derived predicate that bounds no key would be checked in vain.
+    TableAccess access =
+        new TableAccess(
+            table,
+            columns,
+            Conjuncts.union(
+                predicates,
+                // Derived predicates may prune partitions, too.
+                table.partitioned() ? derived : Lists.filter(derived, bounds::contains)),
+            required.rowsWanted(sorted),
+            scan.lock());
+    AccessPath taken = sorted ? path : path.inAnyOrder();
+    boolean firstOfEach = selector.deliversEach(path);
+    PhysicalOperator.Scan operator =
+        new PhysicalOperator.Scan(
+            access,
+            firstOfEach ? taken.firstOfEach(required.rowsEach()) : taken,
+            bounds,
+            sorted ? null : required.ranking(),
+            sorted ? fallback(all, paths, required) : null);
+    // The path has counted an OR and what was derived from it as independent.
+    boolean countedTwice =
+        nearest == null
+            && !derived.isEmpty()
+            && Lists.any(predicates, BoundExpression.Or.class::isInstance);
+    double rows =
+        countedTwice || Lists.any(predicates, ScanPlanner::hasSubquery)
+            ? planner.estimator().scanRows(scan, predicates)
+            : path.rows();
+    int width = CostModel.width(scan.columns(), required.needed());
+    double seeks = seeks(bounds);
+    // A writer would conflict with any change to a range that shards have scanned for it.
+    Cost cost =
+        table.kind().computed()
+            ? Cost.ZERO.plus(path.cost())
+            : CostModel.scan(path, seeks, !sorted && context.readsFreely(), rows, width);
+    PhysicalPlan plan =
+        new PhysicalPlan(
+            operator,
+            scan.columns(),
+            rows,
+            width,
+            cost.plus(planner.subqueries().of(predicates, rows)),
+            sorted);
+    return firstOfEach && bounds.size() == access.conditions().size()
+        ? plan.stoppedAfter(seeks * required.rowsEach())
+        : plan;
+  }
+
+  private PhysicalOperator.@Nullable Scan fallback(
+      TableAccess all, List<AccessPath> paths, RequiredProperties required) {
+    Ranking ranking = required.ranking();
+    if (ranking == null || all.conditions().isEmpty() || scan.lock() != null) {
+      return null;
+    }
+    return new PhysicalOperator.Scan(
+        all,
+        AccessPathSelector.bestInAnyOrder(paths).inAnyOrder(),
+        List.of(),
+        new Ranking(required.order(), ranking.count()),
+        null);
+  }
+
+  private double seeks(List<BoundExpression> bounds) {
+    double seeks = 1;
+    for (BoundExpression bound : bounds) {
+      Comparison in =
+          bound instanceof QuantifiedArray ? Comparison.of(planner.estimator().sized(bound)) : null;
+      if (in != null) {
+        seeks *= Selectivity.length(in);
+      }
+    }
+    return seeks;
+  }
+}

@@ -1,0 +1,80 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.plan.physical.Alternatives;
+import io.halcyon.sql.plan.physical.Band;
+import io.halcyon.sql.plan.physical.Binding;
+import io.halcyon.sql.plan.physical.JoinSearch;
+import io.halcyon.sql.plan.physical.Restriction;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the runtime filter of a join without keys: the range or the values that its left rows
+/// span.
+
+record SearchRestriction(Planner planner) {
+  /// Returns null if the right input cannot be restricted.
+  @Nullable Restriction of(JoinSearch search, JoinInput left, JoinInput right) {
+    List<Binding> bindings = new ArrayList<>();
+    List<BoundExpression> predicates =
+        switch (search) {
+          case Band band -> range(band, bindings);
+          case Alternatives alternatives ->
+              values(alternatives, (int) left.plan().rows(), bindings);
+        };
+    return predicates.isEmpty()
+        ? null
+        : new Restriction(
+            Restriction.Mode.RUNTIME_FILTER,
+            List.copyOf(bindings),
+            right.filtered(planner, predicates),
+            Batch.ROWS);
+  }
+
+  private List<BoundExpression> range(Band band, List<Binding> bindings) {
+    List<BoundExpression> predicates = new ArrayList<>();
+    for (Band.Bound bound :
+        Stream.of(band.lower(), band.upper()).filter(Objects::nonNull).toList()) {
+      RuntimeValue outermost = planner.context().runtimeValue(bound.left().type(), 0);
+      bindings.add(
+          new Binding(
+              outermost,
+              bound.fromBelow() ? Binding.Summary.MIN : Binding.Summary.MAX,
+              bound.left()));
+      predicates.add(bound.of(outermost, bound.right()));
+    }
+    return predicates;
+  }
+
+  private List<BoundExpression> values(
+      Alternatives alternatives, int leftRows, List<Binding> bindings) {
+    List<BoundExpression> operands = new ArrayList<>();
+    for (Alternatives.Match match : alternatives.matches()) {
+      Function function = match.function();
+      SqlType array = match.left().type().isArray() ? null : Types.arrayOf(match.left().type());
+      if (function == null || array == null) {
+        return List.of();
+      }
+      RuntimeValue values = planner.context().runtimeValue(array, leftRows);
+      bindings.add(
+          new Binding(
+              values,
+              match.left().elements() ? Binding.Summary.ELEMENTS : Binding.Summary.VALUES,
+              match.left().expression()));
+      operands.add(
+          new QuantifiedArray(values.at(), function, false, match.right().expression(), values));
+    }
+    return operands.size() == 1
+        ? operands
+        : List.of(new BoundExpression.Or(operands.getFirst().at(), operands));
+  }
+}

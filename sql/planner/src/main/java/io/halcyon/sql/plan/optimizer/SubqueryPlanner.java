@@ -1,0 +1,114 @@
+package io.halcyon.sql.plan.optimizer;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.ScanSearch;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.plan.estimate.CardinalityEstimator;
+import io.halcyon.sql.plan.logical.JoinKey;
+import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.BatchedSubquery;
+import io.halcyon.sql.plan.physical.Binding;
+import io.halcyon.sql.plan.physical.LimitBounds;
+import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.DecorrelateByJoin;
+import io.halcyon.sql.plan.rule.DecorrelateByKeys;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the subqueries of expressions and the right inputs of lateral joins.
+
+record SubqueryPlanner(Planner planner) {
+  /// A batch must save this many executions of a subquery at least.
+  private static final int OUTER_ROWS_MIN = 4;
+
+  PhysicalPlan forOneRow(BoundQuery query, boolean exists) {
+    return planner
+        .subqueries()
+        .addedTo(
+            exists
+                ? planner
+                    .optimize(query, RequiredProperties.of(new BitSet()).limited(1))
+                    .stoppedAfter(1)
+                : planner.optimize(query, RequiredProperties.all(query)));
+  }
+
+  /// Returns null if the subquery cannot be decorrelated, or is cheaper to run for each row.
+  @Nullable BatchedSubquery batched(BoundQuery query, boolean exists) {
+    DecorrelateByKeys keyed =
+        planner.explores(RuleName.DECORRELATE_BY_KEYS) ? DecorrelateByKeys.of(query, exists) : null;
+    if (keyed != null) {
+      return byKeys(query, keyed);
+    }
+    boolean readsShards = ScanSearch.any(query, scan -> !scan.relation().kind().computed());
+    DecorrelateByJoin.Result joined =
+        readsShards && planner.explores(RuleName.DECORRELATE_BY_JOIN)
+            ? DecorrelateByJoin.apply(query, exists)
+            : null;
+    return joined == null ? null : byJoin(forOneRow(query, exists), joined);
+  }
+
+  private @Nullable BatchedSubquery byKeys(BoundQuery query, DecorrelateByKeys keyed) {
+    LimitBounds bounds = LimitBounds.of(keyed.limit(), planner.context()::value);
+    if (bounds == null) {
+      return null;
+    }
+    List<Binding> bindings = new ArrayList<>();
+    List<BoundExpression> predicates = new ArrayList<>();
+    for (int i = 0; i < keyed.equalities().size(); i++) {
+      JoinKey key = keyed.equality(i);
+      if (key.canRestrict()) {
+        bindings.add(
+            new Binding(
+                planner.context().runtimeValue(key.arrayType(), 1),
+                Binding.Summary.VALUES,
+                key.left()));
+        predicates.add(key.restriction(bindings.getLast().target()));
+      }
+    }
+    RequiredProperties all = RequiredProperties.all(keyed.rows());
+    PhysicalPlan restricted =
+        planner.optimize(
+            LogicalPlans.filter(keyed.rows(), predicates),
+            predicates.size() == keyed.equalities().size()
+                ? all.limitedForEachKey(bounds.end())
+                : all);
+    double perKey = CostModel.variable(restricted.cost());
+    // An index may have the first rows of one key, where a batch would read all rows of each.
+    if (bounds.end() < RequiredProperties.ALL
+        && JoinInput.seeks(restricted)
+        && forOneRow(query, false).cost().total() < perKey) {
+      return null;
+    }
+    PhysicalPlan whole = planner.optimize(keyed.rows(), all);
+    BoundQuery none = keyed.none();
+    return new BatchedSubquery.ByKeys(
+        Lists.map(keyed.equalities(), JoinKey::left),
+        List.copyOf(bindings),
+        restricted,
+        whole,
+        whole.cost().total() / perKey,
+        none == null ? null : forOneRow(none, false),
+        bounds);
+  }
+
+  private @Nullable BatchedSubquery byJoin(PhysicalPlan single, DecorrelateByJoin.Result joined) {
+    LimitBounds bounds = LimitBounds.of(joined.limit(), planner.context()::value);
+    if (bounds == null) {
+      return null;
+    }
+    PhysicalPlan plan = forOneRow(joined.rows(), false);
+    double breakEven = plan.cost().total() / single.cost().total();
+    return breakEven >= CardinalityEstimator.WORK_TABLE_ROWS
+        ? null
+        : new BatchedSubquery.ByJoin(
+            plan,
+            joined.domain(),
+            joined.outerColumns(),
+            (int) Math.max(OUTER_ROWS_MIN, breakEven),
+            bounds);
+  }
+}

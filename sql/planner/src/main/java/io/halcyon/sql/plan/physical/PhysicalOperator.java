@@ -1,0 +1,215 @@
+package io.halcyon.sql.plan.physical;
+
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.JoinKey;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.logical.LockPlan;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one node of a {@link PhysicalPlan} does. Where an operator holds a logical node, that
+/// supplies its expressions, and `input` its rows.
+
+public sealed interface PhysicalOperator {
+  /// Returns the inputs that are expected to run, without the fallbacks of adaptive operators.
+  default List<PhysicalPlan> inputs() {
+    return List.of();
+  }
+
+  /// An operator with one input.
+  sealed interface Unary extends PhysicalOperator {
+    PhysicalPlan input();
+
+    @Override
+    default List<PhysicalPlan> inputs() {
+      return List.of(input());
+    }
+  }
+
+  /// An operator with two inputs.
+  sealed interface Binary extends PhysicalOperator {
+    PhysicalPlan left();
+
+    PhysicalPlan right();
+
+    @Override
+    default List<PhysicalPlan> inputs() {
+      return List.of(left(), right());
+    }
+  }
+
+  /// A leaf that is no table: values, functions, a work table or the result of DML.
+  record Source(BoundQuery leaf) implements PhysicalOperator {}
+
+  /// Reads a table. The shards evaluate predicates and ranking on long unordered ranges.
+  ///
+  /// @param bounds those of the access's conditions that bound the keys
+  /// @param ranking which rows are needed; null for all
+  /// @param fallback the unordered scan that takes over when this ordered one has cost as much
+  record Scan(
+      TableAccess access,
+      AccessPath path,
+      List<BoundExpression> bounds,
+      @Nullable Ranking ranking,
+      @Nullable Scan fallback)
+      implements PhysicalOperator {}
+
+  /// Reads a table by disjoint scans, one for each operand of an `OR`.
+  record IndexUnion(RelationDescriptor table, List<PhysicalPlan> inputs)
+      implements PhysicalOperator {}
+
+  /// Returns the rows of each input in turn.
+  record Append(List<PhysicalPlan> inputs) implements PhysicalOperator {}
+
+  /// @param rowsWanted volatile functions are called for no more rows than these need
+  record Filter(PhysicalPlan input, List<BoundExpression> predicates, long rowsWanted)
+      implements Unary {}
+
+  /// @param predicates over the projected rows
+  /// @param rowsWanted as for {@link Filter}
+  record Project(
+      PhysicalPlan input,
+      List<BoundExpression> expressions,
+      List<BoundExpression> predicates,
+      long rowsWanted)
+      implements Unary {}
+
+  /// Reorders or drops columns.
+  record Rearrange(PhysicalPlan input, List<Integer> places) implements Unary {}
+
+  /// @param atShards whether the input is a {@link Scan} or {@link ShardFragment} whose shards may
+  ///   aggregate partially
+  record Aggregate(PhysicalPlan input, BoundQuery.Group group, boolean atShards) implements Unary {}
+
+  record GroupingSets(PhysicalPlan input, BoundQuery.GroupingSets group) implements Unary {}
+
+  record Window(PhysicalPlan input, BoundQuery.Windows windows) implements Unary {}
+
+  /// @param rowsMax how many of the first rows are needed
+  record Sort(PhysicalPlan input, List<SortKey> keys, long rowsMax) implements Unary {}
+
+  record Distinct(PhysicalPlan input) implements Unary {}
+
+  /// Keeps the first of adjacent rows with equal keys.
+  record Unique(PhysicalPlan input, List<SortKey> keys) implements Unary {}
+
+  record Limit(PhysicalPlan input, LimitBounds bounds) implements Unary {}
+
+  /// A limit that only execution can evaluate. It is planned again with its values, because they
+  /// decide how many rows may be locked.
+  ///
+  /// @param input the plan for all rows, which gives the estimates
+  record DeferredLimit(PhysicalPlan input, BoundQuery.Limit limit, BitSet needed)
+      implements Unary {}
+
+  /// `INTERSECT` or `EXCEPT`.
+  record SetOperation(PhysicalPlan left, PhysicalPlan right, boolean intersect, boolean all)
+      implements Binary {}
+
+  /// Reads the stored rows of a `WITH` query.
+  ///
+  /// @param direct runs instead if the rows are read only once; null if they have several readers
+  record CommonTableScan(BoundQuery.CommonTable.Definition table, @Nullable PhysicalPlan direct)
+      implements PhysicalOperator {}
+
+  record RecursiveUnion(PhysicalPlan left, PhysicalPlan right, BoundQuery.Recursion recursion)
+      implements Binary {}
+
+  /// Locks candidate rows and rechecks those that have changed.
+  record Lock(PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted)
+      implements Unary {}
+
+  /// Matches the left rows against right rows that it holds in memory.
+  ///
+  /// @param needed the columns that are read above it
+  /// @param restriction null to read the whole right input
+  record HashJoin(
+      JoinKind kind,
+      PhysicalPlan left,
+      PhysicalPlan right,
+      JoinCondition condition,
+      BitSet needed,
+      @Nullable Restriction restriction)
+      implements Binary {
+    @Override
+    public List<PhysicalPlan> inputs() {
+      return List.of(left, restriction == null ? right : restriction.plan());
+    }
+
+    /// Returns the columns of both inputs that it compares or passes on.
+    public BitSet used() {
+      BitSet used = Conjuncts.columns(condition.equalities());
+      used.or(Conjuncts.columns(condition.residual()));
+      used.or(needed);
+      return used;
+    }
+
+    /// Returns those of the right input, by their indexes there.
+    public List<Integer> rightColumns() {
+      int first = left.columns().size();
+      return used().get(first, first + right.columns().size()).stream().boxed().toList();
+    }
+  }
+
+  /// Runs its input at all shards of the leftmost table in parallel, and gathers the results.
+  ///
+  /// @param input a {@link Scan} under any {@link ShardJoin} and {@link Rearrange} nodes
+  /// @param fallback gives the same rows if the shards cannot join; null if there is no join
+  record ShardFragment(PhysicalPlan input, @Nullable PhysicalPlan fallback) implements Unary {}
+
+  /// A join within a {@link ShardFragment}.
+  ///
+  /// @param join is also how the router joins the rows that a shard returns unjoined
+  /// @param colocated whether each shard scans its own part of the right input; the first keys are
+  ///   the shard key then. Otherwise the router reads that input and broadcasts it
+  record ShardJoin(HashJoin join, boolean colocated) implements Binary {
+    @Override
+    public PhysicalPlan left() {
+      return join.left();
+    }
+
+    @Override
+    public PhysicalPlan right() {
+      return join.right();
+    }
+  }
+
+  /// Joins inputs that ascend by a key.
+  record MergeJoin(
+      JoinKind kind, PhysicalPlan left, PhysicalPlan right, JoinCondition condition, JoinKey key)
+      implements Binary {}
+
+  /// Runs the right of a lateral join as a subquery of the input.
+  record LateralJoin(PhysicalPlan input, BoundQuery.Join join) implements Unary {}
+
+  /// Counts the rows of inner joins for the {@link TopNDriver} that is their leftmost input.
+  record TopNJoin(PhysicalPlan input, int slot) implements Unary {}
+
+  /// Ends an ordered input once its {@link TopNJoin} has returned `count` rows. The rows that it
+  /// has passed on are still joined, and no later one can sort before them.
+  record TopNDriver(PhysicalPlan input, int slot, int count) implements Unary {}
+
+  /// Finds the last of the first `count` distinct values of a column, and groups only the rows up
+  /// to it.
+  ///
+  /// @param input groups the rows up to `bound`
+  /// @param fallback groups all rows, if the probes do not find enough values
+  /// @param probes each gives the first rows, from the second on those after `bound`
+  record TopNGroups(
+      PhysicalPlan input,
+      PhysicalPlan fallback,
+      List<PhysicalPlan> probes,
+      int column,
+      int count,
+      RuntimeValue bound)
+      implements Unary {}
+}

@@ -1,0 +1,46 @@
+package io.halcyon.sql.plan.physical;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An operator with its inputs, and the estimates that chose it.
+///
+/// @param columns of its rows; those that nothing above needs may be NULL
+/// @param width estimated bytes of the needed columns of a row
+/// @param sorted whether its rows come in the order that was asked of it
+
+public record PhysicalPlan(
+    PhysicalOperator operator,
+    List<OutputColumn> columns,
+    double rows,
+    int width,
+    Cost cost,
+    boolean sorted) {
+  public PhysicalPlan {
+    rows = Math.max(1, rows);
+  }
+
+  /// Returns the plan of an operator that passes on the rows of this one.
+  public PhysicalPlan under(PhysicalOperator above) {
+    return new PhysicalPlan(above, columns, rows, width, cost, sorted);
+  }
+
+  public PhysicalPlan estimated(double count, Cost price) {
+    return new PhysicalPlan(operator, columns, count, width, price, sorted);
+  }
+
+  public PhysicalPlan withSorted(boolean inOrder) {
+    return new PhysicalPlan(operator, columns, rows, width, cost, inOrder);
+  }
+
+  /// Returns it with the estimates for a reader that stops after some rows.
+  public PhysicalPlan stoppedAfter(double count) {
+    return estimated(Math.min(rows, count), cost.fraction(count / rows));
+  }
+
+  /// Returns an alternative if there is one and it costs less, else this plan.
+  public PhysicalPlan orCheaper(@Nullable PhysicalPlan other) {
+    return other != null && other.cost.total() < cost.total() ? other : this;
+  }
+}

@@ -1,0 +1,60 @@
+package io.halcyon.sql.plan.rule;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Join;
+import io.halcyon.sql.bound.BoundQuery.Join.Kind;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.RuleName;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Pushes the conjuncts of a join condition that read one input into it, unless the join preserves
+/// its rows.
+///
+/// ```
+/// Join[a.x = b.x AND b.y = 1](a, b)  =>  Join[a.x = b.x](a, Filter[y = 1](b))
+/// ```
+
+final class PushJoinCondition implements Rule {
+  @Override
+  public RuleName name() {
+    return RuleName.PUSH_JOIN_CONDITION;
+  }
+
+  @Override
+  public @Nullable BoundQuery apply(BoundQuery node, RuleContext context) {
+
+    if (!(node instanceof Join join) || join.lateral() || join.kind() == Kind.FULL) {
+      return null;
+    }
+    int leftWidth = join.left().columns().size();
+    List<BoundExpression> left = new ArrayList<>();
+    List<BoundExpression> right = new ArrayList<>();
+    List<BoundExpression> on = new ArrayList<>();
+    for (BoundExpression conjunct : Conjuncts.of(join.condition())) {
+      BitSet columns = Conjuncts.columns(conjunct);
+      boolean movable = Conjuncts.movable(conjunct);
+      if (movable && join.kind() != Kind.LEFT && columns.length() <= leftWidth) {
+        left.add(conjunct);
+      } else if (movable && join.kind() != Kind.RIGHT && columns.nextSetBit(0) >= leftWidth) {
+        right.add(BoundTrees.shift(conjunct, -leftWidth));
+      } else {
+        on.add(conjunct);
+      }
+    }
+    return left.isEmpty() && right.isEmpty()
+        ? null
+        : new Join(
+            join.kind(),
+            LogicalPlans.filter(join.left(), left),
+            LogicalPlans.filter(join.right(), right),
+            Conjuncts.allOrNull(on),
+            false,
+            join.columns());
+  }
+}

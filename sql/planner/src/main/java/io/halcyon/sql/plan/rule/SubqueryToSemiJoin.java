@@ -1,0 +1,134 @@
+package io.halcyon.sql.plan.rule;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.Group;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.plan.logical.Comparisons;
+import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.JoinKey;
+import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.Unnesting;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Order;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Turns `EXISTS`, `NOT EXISTS` or `IN` into a semi or anti join.
+///
+/// ```
+/// Filter[EXISTS(Filter[b.x = a.x](b))](a)  =>  SemiJoin[b.x = a.x](a, b)
+/// ```
+///
+/// @param condition the predicate that the join replaces
+/// @param rows the right input, which is not correlated with the left
+/// @param on over the columns of both inputs; at least one is a {@link JoinKey}
+public record SubqueryToSemiJoin(
+    BoundExpression condition, JoinKind kind, BoundQuery rows, List<BoundExpression> on) {
+  /// Returns the join that a condition is; null if it is none.
+  ///
+  /// @param width how many columns the rows around have
+  public static @Nullable SubqueryToSemiJoin of(BoundExpression condition, int width) {
+    return switch (condition) {
+      case Subquery subquery when subquery.kind() == SubqueryKind.EXISTS ->
+          of(condition, JoinKind.SEMI, subquery.query(), existing(subquery.query()), width);
+      case BoundExpression.Not(_, Subquery subquery) when subquery.kind() == SubqueryKind.EXISTS ->
+          of(condition, JoinKind.ANTI, subquery.query(), existing(subquery.query()), width);
+      case BoundExpression.QuantifiedArray in
+          when !in.all()
+              && Operators.isEquality(in.function().id())
+              && Conjuncts.movable(in.left())
+              && in.array() instanceof Subquery subquery
+              && hasRowForEachElement(in, subquery) ->
+          of(condition, JoinKind.SEMI, subquery.query(), member(in, subquery.query()), width);
+      default -> null;
+    };
+  }
+
+  /// A subquery may instead give the whole array as its one value, or rows that are arrays.
+  private static boolean hasRowForEachElement(
+      BoundExpression.QuantifiedArray in, Subquery subquery) {
+    return subquery.kind() == SubqueryKind.ARRAY
+        && subquery.query().columns().getFirst().type().isArray() == in.left().type().isArray();
+  }
+
+  /// @param query the subquery
+  /// @param relevant what has rows just if the condition is met
+  private static @Nullable SubqueryToSemiJoin of(
+      BoundExpression condition, JoinKind kind, BoundQuery query, BoundQuery relevant, int width) {
+    Unnesting unnesting = Unnesting.of(relevant);
+    if (unnesting == null || !Repeatable.is(query)) {
+      return null;
+    }
+    List<BoundExpression> on = unnesting.over(width);
+    return JoinKey.among(on, width).isEmpty()
+        ? null
+        : new SubqueryToSemiJoin(
+            condition, kind, BoundTrees.withoutRowAround(unnesting.rows()), on);
+  }
+
+  /// Returns a query that has rows just if another one has: without what only says how they look.
+  public static BoundQuery existing(BoundQuery query) {
+    return switch (query) {
+      case BoundQuery.Project step -> existing(step.input());
+      case BoundQuery.Sort step -> existing(step.input());
+      case BoundQuery.Distinct step -> existing(step.input());
+      case BoundQuery.DistinctOn step -> existing(step.input());
+      case BoundQuery.Limit(var input, BoundExpression.Constant count, var offset)
+          when offset == null && count.value() instanceof Long rows && rows > 0 ->
+          existing(input);
+      default -> query;
+    };
+  }
+
+  /// Returns a query that has rows just if a value is among those of another one.
+  private static BoundQuery member(BoundExpression.QuantifiedArray in, BoundQuery query) {
+    return switch (query) {
+      case BoundQuery.Distinct step -> member(in, step.input());
+      case BoundQuery.Project step -> equal(in, step.expressions().getFirst(), step.input());
+      default -> equal(in, Conjuncts.column(query, 0), query);
+    };
+  }
+
+  private static BoundQuery equal(
+      BoundExpression.QuantifiedArray in, BoundExpression value, BoundQuery query) {
+    return new BoundQuery.Filter(
+        query,
+        new BoundExpression.Call(
+            in.at(),
+            in.function(),
+            Types.BOOL,
+            -1,
+            List.of(BoundTrees.raise(in.left(), 1), value),
+            false));
+  }
+
+  /// Returns the join by its keys alone, with a right input that has each key once; null if the
+  /// keys cannot be grouped. It is the same join if {@link #hasOnlyKeys}.
+  public @Nullable SubqueryToSemiJoin onDistinctKeys(int width) {
+    List<JoinKey> keys = JoinKey.among(on, width);
+    if (Lists.any(keys, key -> key.function() == null || !Order.exists(key.type()))) {
+      return null;
+    }
+    Group distinct = LogicalPlans.group(rows, Lists.map(keys, JoinKey::right), List.of());
+    List<BoundExpression> equalities = new ArrayList<>();
+    for (JoinKey key : keys) {
+      BoundExpression right =
+          BoundTrees.shift(Conjuncts.column(distinct, equalities.size()), width);
+      equalities.add(Comparisons.call(Objects.requireNonNull(key.function()), right, key.left()));
+    }
+    return new SubqueryToSemiJoin(condition, kind, distinct, equalities);
+  }
+
+  public boolean hasOnlyKeys(int width) {
+    return JoinKey.among(on, width).size() == on.size();
+  }
+}

@@ -1,0 +1,229 @@
+package io.halcyon.sql.statistics;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Call;
+import io.halcyon.sql.bound.BoundExpression.Column;
+import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Estimates which fraction of rows meets predicates, from column statistics or else from defaults.
+/// Predicates count as independent, except bounds of the same expression.
+///
+/// @param rows how many there are before any predicate
+/// @param columns gives a column's statistics, or null
+
+public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> columns) {
+  /// Of a predicate about which nothing is known.
+  public static final double UNKNOWN = 0.33;
+
+  static final double UNKNOWN_DISTINCT = 200;
+  private static final double EQUALITY = 1 / UNKNOWN_DISTINCT;
+  private static final double RANGE = 0.3;
+  private static final int UNKNOWN_LENGTH = 10;
+
+  /// The elements of a longer list count as average values.
+  private static final int LISTED_MAX = 32;
+
+  /// Returns the selectivity of a conjunction.
+  public double ofConditions(List<BoundExpression> predicates) {
+    List<Comparison> comparisons = new ArrayList<>();
+    List<BoundExpression> others = new ArrayList<>();
+    for (BoundExpression predicate : predicates) {
+      Comparison comparison = Comparison.of(predicate);
+      if (comparison == null) {
+        others.add(predicate);
+      } else {
+        comparisons.add(comparison);
+      }
+    }
+    double selectivity = of(comparisons);
+    for (BoundExpression other : others) {
+      selectivity *= ofOther(other, comparisons);
+    }
+    return selectivity;
+  }
+
+  private double ofOther(BoundExpression predicate, List<Comparison> beside) {
+    return switch (predicate) {
+      case Constant constant -> Boolean.TRUE.equals(constant.value()) ? 1 : 0;
+      case BoundExpression.And and -> ofConditions(and.operands());
+      case BoundExpression.Or or -> {
+        double none = 1;
+        for (BoundExpression operand : or.operands()) {
+          none *= 1 - ofConditions(List.of(operand));
+        }
+        yield 1 - none;
+      }
+      case BoundExpression.Not not -> 1 - ofConditions(List.of(not.operand()));
+      case BoundExpression.IsTruth(_, var operand, var expected, boolean negated)
+          when expected != null -> {
+        double met = ofConditions(List.of(operand));
+        yield expected != negated ? met : 1 - met;
+      }
+      case Call call when call.arguments().size() == 2 -> ofCall(call, beside);
+      default -> UNKNOWN;
+    };
+  }
+
+  private double ofCall(Call call, List<Comparison> beside) {
+    Operator operator = Operators.ofFunction(call.function().id());
+    BoundExpression subject = Comparison.subject(call.arguments().getFirst());
+    BoundExpression operand = call.arguments().getLast();
+    ColumnStatistics column = column(subject);
+    return switch (operator == null ? "" : operator.symbol()) {
+      case "<>" -> 1 - (column == null ? 0 : column.nullFraction()) - equal(operand, column);
+      case "~~", "~~*", "!~~", "!~~*" -> {
+        // The bounds that were derived from a prefix have been counted.
+        if (Lists.any(beside, each -> isRange(each) && each.subject().equals(subject))) {
+          yield 1;
+        }
+        yield column != null && column.type().category() == 'S' && operand instanceof Constant
+            ? column.matching(value -> ConstantValues.matches(call, value))
+            : UNKNOWN;
+      }
+      default -> UNKNOWN;
+    };
+  }
+
+  /// Returns the selectivity of a conjunction of comparisons.
+  public double of(List<Comparison> comparisons) {
+    if (comparisons.size() == 1) {
+      return of(comparisons.getFirst());
+    }
+    Map<BoundExpression, List<Comparison>> bySubject = new LinkedHashMap<>();
+    comparisons.forEach(
+        each -> bySubject.computeIfAbsent(each.subject(), _ -> new ArrayList<>()).add(each));
+    double selectivity = 1;
+    for (List<Comparison> same : bySubject.values()) {
+      selectivity *= ofOneSubject(same);
+    }
+    return selectivity;
+  }
+
+  private double ofOneSubject(List<Comparison> comparisons) {
+    double lower = 1;
+    double upper = 1;
+    double named = 1;
+    for (Comparison each : comparisons) {
+      if (!isRange(each)) {
+        named = Math.min(named, of(each));
+      } else if (each.kind().fromBelow()) {
+        lower = Math.min(lower, of(each));
+      } else {
+        upper = Math.min(upper, of(each));
+      }
+    }
+    if (lower < 1 && upper < 1 && !Lists.any(comparisons, each -> !isOfOtherRows(each.value()))) {
+      // A band around another row is taken to be narrow.
+      return Math.min(named, EQUALITY);
+    }
+    ColumnStatistics column = column(comparisons.getFirst().subject());
+    if (column == null || lower == 1 || upper == 1 || Lists.any(comparisons, this::guesses)) {
+      return Math.min(named, lower * upper);
+    }
+    // Each bound excludes the NULLs, which must be subtracted only once.
+    return Math.min(
+        named, Math.max(lower + upper - (1 - column.nullFraction()), column.equalToAny()));
+  }
+
+  private static boolean isOfOtherRows(@Nullable BoundExpression value) {
+    return value instanceof RuntimeValue || (value != null && BoundTrees.has(value, Column.class));
+  }
+
+  /// Returns whether the selectivity of a comparison is a default that no statistics support.
+  public boolean guesses(Comparison comparison) {
+    ColumnStatistics column = column(comparison.subject());
+    return column == null
+        || switch (comparison.kind()) {
+          case IS_NULL, NOT_NULL, EQUAL -> false;
+          case IN ->
+              !(comparison.value() instanceof Constant
+                  || comparison.value() instanceof RuntimeValue
+                  || comparison.value() instanceof BoundExpression.ArrayConstructor);
+          case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+              ConstantValues.comparableTo(column, comparison.value()) == null;
+        };
+  }
+
+  private static boolean isRange(Comparison comparison) {
+    return switch (comparison.kind()) {
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> true;
+      case EQUAL, IN, IS_NULL, NOT_NULL -> false;
+    };
+  }
+
+  private double of(Comparison comparison) {
+    ColumnStatistics column = column(comparison.subject());
+    return switch (comparison.kind()) {
+      case EQUAL -> equal(comparison.value(), column);
+      case IN -> Math.min(1, among(comparison, column));
+      case IS_NULL -> column == null ? EQUALITY : column.nullFraction();
+      case NOT_NULL -> 1 - (column == null ? EQUALITY : column.nullFraction());
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> range(comparison, column);
+    };
+  }
+
+  private static double among(Comparison in, @Nullable ColumnStatistics column) {
+    return in.value() instanceof BoundExpression.ArrayConstructor list
+            && list.elements().size() <= LISTED_MAX
+        ? list.elements().stream().mapToDouble(each -> equal(each, column)).sum()
+        : length(in) * equal(null, column);
+  }
+
+  private static double equal(
+      @Nullable BoundExpression operand, @Nullable ColumnStatistics column) {
+    if (column == null || column.distinct() < 1) {
+      return column == null ? EQUALITY : EQUALITY * (1 - column.nullFraction());
+    }
+    Object value = ConstantValues.comparableTo(column, operand);
+    return value == null ? column.equalToAny() : column.equalTo(value);
+  }
+
+  private static double range(Comparison comparison, @Nullable ColumnStatistics column) {
+    if (comparison.value() instanceof RuntimeValue bound && bound.expectedValues() > 0) {
+      return Math.min(1, bound.expectedValues() * equal(null, column));
+    }
+    Object value = column == null ? null : ConstantValues.comparableTo(column, comparison.value());
+    if (column == null || value == null) {
+      return RANGE;
+    }
+    double less = column.lessThan(value);
+    double selectivity =
+        switch (comparison.kind()) {
+          case LESS -> less;
+          case LESS_OR_EQUAL -> less + column.equalTo(value);
+          case GREATER -> 1 - column.nullFraction() - less - column.equalTo(value);
+          default -> 1 - column.nullFraction() - less;
+        };
+    return Math.clamp(selectivity, 0, 1);
+  }
+
+  /// Returns about how many values an `IN` has.
+  public static int length(Comparison comparison) {
+    return switch (comparison.value()) {
+      case Constant(_, _, _, SqlArray array) -> array.size();
+      case BoundExpression.ArrayConstructor array -> array.elements().size();
+      case RuntimeValue keys -> keys.expectedValues();
+      case null, default -> UNKNOWN_LENGTH;
+    };
+  }
+
+  private @Nullable ColumnStatistics column(BoundExpression subject) {
+    return subject instanceof Column column && column.levelsUp() == 0
+        ? columns.apply(column.index())
+        : null;
+  }
+}

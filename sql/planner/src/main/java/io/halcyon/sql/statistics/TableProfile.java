@@ -1,0 +1,116 @@
+package io.halcyon.sql.statistics;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.PartitionKey;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The keys, foreign keys and statistics of a table. Columns are named by ordinal.
+///
+/// @param statistics null if the table was never analyzed
+/// @param others has the statistics of the tables that foreign keys refer to
+
+public record TableProfile(
+    TableDescriptor table, @Nullable TableStatistics statistics, KnownStatistics others) {
+  private static final double UNKNOWN_ROWS = 1_000;
+
+  /// A value is not worth a plan of its own unless it has this many rows more than twice the
+  /// average.
+  private static final double SKEW_ROWS = 100;
+
+  /// Returns about how many rows the table has; at least 1.
+  public double rows() {
+    return statistics == null ? UNKNOWN_ROWS : Math.max(1, statistics.rows());
+  }
+
+  public Selectivity selectivity() {
+    return new Selectivity(rows(), this::column);
+  }
+
+  /// Returns the statistics of a column; null if there are none for its current type.
+  public @Nullable ColumnStatistics column(int ordinal) {
+    if (statistics == null || ordinal >= table.columns().size()) {
+      return null;
+    }
+    ColumnDescriptor column = table.columns().get(ordinal);
+    ColumnStatistics found = statistics.columns().get(column.id());
+    return found != null && found.type().equals(column.sqlType()) ? found : null;
+  }
+
+  public List<Integer> primaryKey() {
+    return Lists.map(table.primary().parts(), part -> table.ordinal(part.column()));
+  }
+
+  /// Returns whether some columns include a unique key.
+  public boolean isUnique(Set<Integer> ordinals) {
+    return Lists.any(
+        table.indexes(),
+        index ->
+            index.unique()
+                && index.isPublic()
+                && index.predicate() == null
+                && !Lists.any(
+                    index.parts(),
+                    part ->
+                        part.expression() != null
+                            || !ordinals.contains(table.ordinal(part.column()))));
+  }
+
+  /// Returns about how many distinct combinations some columns have.
+  public double distinct(Set<Integer> ordinals) {
+    if (isUnique(ordinals)) {
+      return rows();
+    }
+    double combinations = 1;
+    boolean analyzed = true;
+    for (int ordinal : ordinals) {
+      ColumnStatistics column = column(ordinal);
+      analyzed &= column != null;
+      combinations *=
+          column == null || column.distinct() < 1
+              ? Selectivity.UNKNOWN_DISTINCT
+              : column.distinct();
+    }
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      TableStatistics parent = others.of(key.table());
+      if (parent != null && ordinals.equals(Set.copyOf(Lists.map(key.columns(), table::ordinal)))) {
+        combinations =
+            analyzed ? Math.min(combinations, (double) parent.rows()) : (double) parent.rows();
+      }
+    }
+    return Math.clamp(combinations, 1, rows());
+  }
+
+  /// Returns whether the best plan for `column = value` may depend on the value.
+  public boolean isValueSensitive(int ordinal) {
+    ColumnStatistics column = column(ordinal);
+    boolean skewed =
+        column != null
+            && !column.frequencies().isEmpty()
+            && (column.frequencies().getFirst() * rows()
+                    > SKEW_ROWS + 2 * column.equalToAny() * rows()
+                || column.distinct() <= column.frequencies().size());
+    return skewed
+        || Lists.any(table.indexes(), index -> index.predicate() != null || index.inverted());
+  }
+
+  /// Returns the ordinals of the columns by which a row is found again to be locked. Unless their
+  /// parent has a primary key, partitions may each have another one.
+  public List<Integer> rowIdentity() {
+    if (!table.partitioned()) {
+      return primaryKey();
+    }
+    return table.hasPrimaryKey() && table.primary().isPublic()
+        ? Stream.concat(primaryKey().stream(), Stream.of(table.ordinal(PartitionKey.TABLE_OID)))
+            .toList()
+        : IntStream.range(0, table.columns().size()).boxed().toList();
+  }
+}

@@ -1,0 +1,177 @@
+package io.halcyon.sql.bound;
+
+import io.halcyon.sql.bound.BoundQuery.CommonTable;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Puts other expressions in the place of those in a subquery that look at the rows around it. What
+/// does not look there stays the same object, as what tells tables of a `WITH` apart must. For one
+/// subquery.
+public final class InnerRewriting {
+  /// Says what takes the place of an expression.
+  public interface Change {
+    /// @param levels how many levels up the rows around the subquery are from the expression
+    /// @return null to look at its operands
+    @Nullable BoundExpression of(BoundExpression expression, int levels);
+  }
+
+  private final Change change;
+  private final IdentityHashMap<CommonTable.Definition, CommonTable.Definition> tables =
+      new IdentityHashMap<>();
+
+  private InnerRewriting(Change change) {
+    this.change = change;
+  }
+
+  public static BoundExpression.Subquery rewrite(BoundExpression.Subquery subquery, Change change) {
+    return new InnerRewriting(change).subquery(subquery, 0);
+  }
+
+  static BoundExpression rewriteExpression(BoundExpression expression, Change change) {
+    return new InnerRewriting(change).expression(expression, 0);
+  }
+
+  static BoundQuery rewrite(BoundQuery query, Change change) {
+    return new InnerRewriting(change).query(query, 1);
+  }
+
+  /// Returns the first aggregate in a query that belongs to the query right around it, though it is
+  /// called further in; null if there is none.
+  public static BoundExpression.@Nullable OuterAggregate aggregateOfOuter(BoundQuery query) {
+    BoundExpression.@Nullable OuterAggregate[] found = {null};
+    var _ =
+        new InnerRewriting(
+                (expression, levels) -> {
+                  if (expression instanceof BoundExpression.OuterAggregate aggregate
+                      && aggregate.levelsUp() == levels
+                      && found[0] == null) {
+                    found[0] = aggregate;
+                  }
+                  return null;
+                })
+            .query(query, 1);
+    return found[0];
+  }
+
+  private BoundExpression.Subquery subquery(BoundExpression.Subquery subquery, int levels) {
+    return new BoundExpression.Subquery(
+        subquery.at(),
+        subquery.type(),
+        subquery.modifier(),
+        subquery.kind(),
+        query(subquery.query(), levels + 1));
+  }
+
+  private BoundExpression expression(BoundExpression expression, int levels) {
+    BoundExpression changed = change.of(expression, levels);
+    if (changed != null) {
+      return changed;
+    }
+    return expression instanceof BoundExpression.Subquery subquery
+        ? subquery(subquery, levels)
+        : BoundTrees.replaceChildren(expression, child -> expression(child, levels));
+  }
+
+  private @Nullable BoundExpression optional(@Nullable BoundExpression expression, int levels) {
+    return expression == null ? null : expression(expression, levels);
+  }
+
+  private List<BoundExpression> all(List<BoundExpression> expressions, int levels) {
+    return expressions.stream().map(each -> expression(each, levels)).toList();
+  }
+
+  private List<BoundExpression.Aggregate> aggregates(
+      List<BoundExpression.Aggregate> aggregates, int levels) {
+    return aggregates.stream()
+        .map(each -> (BoundExpression.Aggregate) expression(each, levels))
+        .toList();
+  }
+
+  private BoundQuery query(BoundQuery query, int levels) {
+    if (!OuterReferences.in(query, levels - 1)) {
+      return query;
+    }
+    return switch (query) {
+      case BoundQuery.SingleRow _,
+          BoundQuery.Scan _,
+          BoundQuery.Changed _,
+          BoundQuery.Given _,
+          BoundQuery.Working _ ->
+          query;
+      case BoundQuery.Rows(var columns, var rows) ->
+          new BoundQuery.Rows(columns, rows.stream().map(row -> all(row, levels)).toList());
+      case BoundQuery.FunctionScan(var columns, var calls, boolean ordinality) ->
+          new BoundQuery.FunctionScan(columns, all(calls, levels), ordinality);
+      case BoundQuery.Join(
+              var kind,
+              var left,
+              var right,
+              var condition,
+              boolean lateral,
+              var columns) ->
+          new BoundQuery.Join(
+              kind,
+              query(left, levels),
+              query(right, lateral ? levels + 1 : levels),
+              optional(condition, levels),
+              lateral,
+              columns);
+      case BoundQuery.SetOperation(var operator, boolean all, var left, var right, var columns) ->
+          new BoundQuery.SetOperation(
+              operator, all, query(left, levels), query(right, levels), columns);
+      case CommonTable(var definition, var columns) ->
+          new CommonTable(
+              tables.computeIfAbsent(definition, known -> known.with(query(known.query(), levels))),
+              columns);
+      case BoundQuery.Recursion(var start, var step, boolean all, var working, var columns) ->
+          new BoundQuery.Recursion(
+              query(start, levels), query(step, levels), all, working, columns);
+      default -> step(query, levels);
+    };
+  }
+
+  private BoundQuery step(BoundQuery step, int levels) {
+    return switch (step) {
+      case BoundQuery.Filter(var input, var condition) ->
+          new BoundQuery.Filter(query(input, levels), expression(condition, levels));
+      case BoundQuery.Project(var input, var columns, var expressions) ->
+          new BoundQuery.Project(query(input, levels), columns, all(expressions, levels));
+      case BoundQuery.Group(var input, var columns, var keys, var aggregates) ->
+          new BoundQuery.Group(
+              query(input, levels), columns, all(keys, levels), aggregates(aggregates, levels));
+      case BoundQuery.GroupingSets group ->
+          new BoundQuery.GroupingSets(
+              query(group.input(), levels),
+              group.columns(),
+              all(group.keys(), levels),
+              group.sets(),
+              aggregates(group.aggregates(), levels),
+              group.groupings());
+      case BoundQuery.Windows(var input, var columns, var calls) ->
+          new BoundQuery.Windows(
+              query(input, levels),
+              columns,
+              calls.stream()
+                  .map(call -> (BoundExpression.WindowCall) expression(call, levels))
+                  .toList());
+      case BoundQuery.Sort(var input, var keys, var columns) ->
+          new BoundQuery.Sort(
+              query(input, levels),
+              keys.stream()
+                  .map(key ->
+                      new SortKey(
+                          expression(key.expression(), levels), key.descending(), key.nullsFirst()))
+                  .toList(),
+              columns);
+      case BoundQuery.Distinct(var input) -> new BoundQuery.Distinct(query(input, levels));
+      case BoundQuery.Barrier(var input) -> new BoundQuery.Barrier(query(input, levels));
+      case BoundQuery.DistinctOn(var input, var keys) ->
+          new BoundQuery.DistinctOn(query(input, levels), keys);
+      case BoundQuery.Limit(var input, var count, var offset) ->
+          new BoundQuery.Limit(
+              query(input, levels), optional(count, levels), optional(offset, levels));
+      default -> throw new IllegalStateException("no step: " + step);
+    };
+  }
+}

@@ -1,0 +1,91 @@
+package io.halcyon.sql.bound;
+
+import java.util.BitSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Tells whether queries and expressions look at the rows around them. Stateless.
+public final class OuterReferences {
+  private OuterReferences() {}
+
+  /// Returns whether a query gives other rows for other rows around it.
+  public static boolean in(BoundQuery query) {
+    return in(query, 0);
+  }
+
+  /// Returns whether an expression refers to the rows around its query.
+  public static boolean in(BoundExpression expression) {
+    return in(expression, 0);
+  }
+
+  private static boolean in(BoundExpression expression, int level) {
+    return switch (expression) {
+      case BoundExpression.Column column -> column.levelsUp() > level;
+      case BoundExpression.OuterAggregate aggregate -> aggregate.levelsUp() > level;
+      case BoundExpression.Subquery subquery -> in(subquery.query(), level + 1);
+      default -> BoundTrees.anyChild(expression, child -> in(child, level));
+    };
+  }
+
+  /// Returns whether a query looks at rows that are more than `level` levels up.
+  public static boolean in(BoundQuery query, int level) {
+    return QueryParts.expressions(query).stream().anyMatch(expression -> in(expression, level))
+        || QueryParts.inputs(query).stream()
+            .anyMatch(input -> in(input.query(), level + input.levels()));
+  }
+
+  /// Returns the columns that a query looks at of the row right around it.
+  public static BitSet columns(BoundQuery query) {
+    BitSet found = new BitSet();
+    collect(query, 1, column -> found.set(column.index()));
+    return found;
+  }
+
+  /// Returns the columns that an expression of a query looks at of the row right around the query.
+  public static BitSet columns(BoundExpression expression) {
+    BitSet found = new BitSet();
+    collect(expression, 1, column -> found.set(column.index()));
+    return found;
+  }
+
+  /// Returns a reference to each of the {@link #columns(BoundQuery)} of a query, by index.
+  public static NavigableMap<Integer, BoundExpression.Column> references(BoundQuery query) {
+    NavigableMap<Integer, BoundExpression.Column> found = new TreeMap<>();
+    collect(query, 1, column -> found.put(column.index(), column));
+    return found;
+  }
+
+  private static void collect(BoundQuery query, int level, Consumer<BoundExpression.Column> found) {
+    QueryParts.expressions(query).forEach(expression -> collect(expression, level, found));
+    QueryParts.inputs(query)
+        .forEach(input -> collect(input.query(), level + input.levels(), found));
+  }
+
+  private static void collect(
+      BoundExpression expression, int level, Consumer<BoundExpression.Column> found) {
+    switch (expression) {
+      case BoundExpression.Column column -> {
+        if (column.levelsUp() == level) {
+          found.accept(column);
+        }
+      }
+      case BoundExpression.Subquery subquery -> collect(subquery.query(), level + 1, found);
+      default -> BoundTrees.children(expression).forEach(child -> collect(child, level, found));
+    }
+  }
+
+  /// Returns whether a query reads the last round of a recursion around it.
+  @SuppressWarnings("ReferenceEquality") // recursions may look alike
+  public static boolean toRecursion(BoundQuery query, BoundQuery.Working working) {
+    return query == working
+        || QueryParts.expressions(query).stream().anyMatch(each -> toRecursion(each, working))
+        || QueryParts.inputs(query).stream().anyMatch(input -> toRecursion(input.query(), working));
+  }
+
+  private static boolean toRecursion(BoundExpression expression, BoundQuery.Working working) {
+    return expression instanceof BoundExpression.Subquery subquery
+        ? toRecursion(subquery.query(), working)
+        : BoundTrees.anyChild(expression, child -> toRecursion(child, working));
+  }
+}

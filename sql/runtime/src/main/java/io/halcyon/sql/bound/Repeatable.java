@@ -1,0 +1,73 @@
+package io.halcyon.sql.bound;
+
+import io.halcyon.sql.function.Function;
+import java.util.Set;
+
+/// Tells whether a query gives the same, and does nothing else, however often it is run within a
+/// statement. Stateless.
+public final class Repeatable {
+  private static final Set<String> IN_ANY_ORDER = Set.of("count", "min", "max");
+
+  private Repeatable() {}
+
+  public static boolean is(BoundQuery query) {
+    return !depends(query, true);
+  }
+
+  /// Returns whether it also gives the same by whatever plan it is run: nothing in it depends on
+  /// the order in which rows come, as a `LIMIT` may.
+  public static boolean byAnyPlan(BoundQuery query) {
+    return is(query) && !mindsOrder(query);
+  }
+
+  private static boolean mindsOrder(BoundQuery query) {
+    return query instanceof BoundQuery.Limit
+        || query instanceof BoundQuery.DistinctOn
+        || query instanceof BoundQuery.Windows
+        || QueryParts.expressions(query).stream().anyMatch(Repeatable::mindsOrder)
+        || QueryParts.inputs(query).stream().anyMatch(input -> mindsOrder(input.query()));
+  }
+
+  private static boolean mindsOrder(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Subquery subquery -> mindsOrder(subquery.query());
+      case BoundExpression.Aggregate aggregate
+          when !IN_ANY_ORDER.contains(aggregate.function().builtInName()) ->
+          true;
+      default -> BoundTrees.anyChild(expression, Repeatable::mindsOrder);
+    };
+  }
+
+  public static boolean is(BoundExpression expression) {
+    return !depends(expression, true);
+  }
+
+  /// Returns whether a query locks rows or calls a volatile function.
+  public static boolean hasEffects(BoundQuery query) {
+    return depends(query, false);
+  }
+
+  /// Returns whether it has effects or, if that is asked too, reads rows that come and go.
+  private static boolean depends(BoundQuery query, boolean onPassingRows) {
+    return switch (query) {
+      case BoundQuery.Scan scan -> scan.lock() != null;
+      case BoundQuery.Changed _, BoundQuery.Working _ -> onPassingRows;
+      default ->
+          QueryParts.expressions(query).stream().anyMatch(each -> depends(each, onPassingRows))
+              || QueryParts.inputs(query).stream()
+                  .anyMatch(input -> depends(input.query(), onPassingRows));
+    };
+  }
+
+  private static boolean depends(BoundExpression expression, boolean onPassingRows) {
+    return switch (expression) {
+      case BoundExpression.Subquery subquery -> depends(subquery.query(), onPassingRows);
+      case BoundExpression.Call call
+          when call.function().volatility() == Function.Volatility.VOLATILE ->
+          true;
+      case BoundExpression.Aggregate call when call.function().hasVolatileSteps() -> true;
+      case BoundExpression.WindowCall call when call.function().hasVolatileSteps() -> true;
+      default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
+    };
+  }
+}

@@ -1,0 +1,59 @@
+package io.halcyon.sql.bound;
+
+import io.halcyon.sql.function.Function;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the calls of functions that users have made. Stateless.
+public final class UserCalls {
+  private UserCalls() {}
+
+  /// Returns the ids of those that a query calls.
+  public static Set<Integer> in(BoundQuery query) {
+    Set<Integer> ids = new HashSet<>();
+    visit(query, each -> note(each, ids));
+    return ids;
+  }
+
+  /// Returns the ids of those that expressions call; nulls are passed over.
+  public static Set<Integer> in(List<? extends @Nullable BoundExpression> expressions) {
+    Set<Integer> ids = new HashSet<>();
+    expressions.forEach(whole -> visit(whole, each -> note(each, ids)));
+    return ids;
+  }
+
+  private static void note(BoundExpression expression, Set<Integer> ids) {
+    Function called =
+        switch (expression) {
+          case BoundExpression.Call call -> call.function();
+          case BoundExpression.Aggregate call -> call.function();
+          case BoundExpression.WindowCall call -> call.function();
+          default -> null;
+        };
+    if (called != null && called.isOfUsers()) {
+      ids.add(called.id());
+    }
+  }
+
+  /// Hands out all expressions of a query, and all that these are made of.
+  public static void visit(BoundQuery query, Consumer<BoundExpression> visitor) {
+    QueryParts.expressions(query).forEach(each -> visit(each, visitor));
+    QueryParts.inputs(query).forEach(input -> visit(input.query(), visitor));
+  }
+
+  /// Hands out an expression, if there is one, and all that it is made of.
+  public static void visit(
+      @Nullable BoundExpression expression, Consumer<BoundExpression> visitor) {
+    if (expression == null) {
+      return;
+    }
+    visitor.accept(expression);
+    if (expression instanceof BoundExpression.Subquery subquery) {
+      visit(subquery.query(), visitor);
+    }
+    BoundTrees.children(expression).forEach(child -> visit(child, visitor));
+  }
+}

@@ -1,0 +1,133 @@
+package io.halcyon.sql.bound;
+
+import io.halcyon.core.runtime.Maps;
+import io.halcyon.sql.function.Function;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The calls in a part of a statement, subqueries included, that change or read the session's
+/// state.
+///
+/// Expressions are evaluated a column of a batch at a time. That equals PostgreSQL's row-by-row
+/// order unless two such calls can observe each other, as `nextval` and `currval` do. Not
+/// thread-safe.
+public final class VolatileCalls {
+  /// The names of the built-in functions whose result or effect depends on their place among the
+  /// calls of `nextval`.
+  public static final Set<String> SEQUENCE_READERS = Set.of("currval", "lastval", "setval");
+
+  /// Volatile, but nobody can tell how often they were called, or when.
+  private static final Set<String> RANDOM =
+      Set.of("drandom", "gen_random_uuid", "uuid_generate_v1mc", "pg_random_bytes");
+
+  // A default is one call, in however many rows of VALUES it stands.
+  private final Set<BoundExpression.Call> calls = Collections.newSetFromMap(Maps.fewByIdentity());
+
+  private VolatileCalls() {}
+
+  /// Returns those of expressions; nulls are passed over.
+  public static VolatileCalls in(List<? extends @Nullable BoundExpression> expressions) {
+    return new VolatileCalls().and(expressions);
+  }
+
+  public static VolatileCalls in(BoundQuery query) {
+    VolatileCalls found = new VolatileCalls();
+    UserCalls.visit(query, found::note);
+    return found;
+  }
+
+  /// Adds those of expressions.
+  public VolatileCalls and(List<? extends @Nullable BoundExpression> expressions) {
+    expressions.forEach(whole -> UserCalls.visit(whole, this::note));
+    return this;
+  }
+
+  private void note(BoundExpression expression) {
+    if (expression instanceof BoundExpression.Call call
+        && call.function().volatility() == Function.Volatility.VOLATILE
+        && !RANDOM.contains(call.function().implementation())) {
+      calls.add(call);
+    }
+  }
+
+  public boolean isEmpty() {
+    return calls.isEmpty();
+  }
+
+  /// Returns whether nobody can tell for how many rows they were made.
+  public boolean leaveNoTrace() {
+    return calls.stream().allMatch(call -> is(call, "clock_timestamp"));
+  }
+
+  /// Returns whether none observes another, be it of the same row or not.
+  public boolean areIndependent() {
+    return calls.stream().allMatch(call -> is(call, "nextval") || is(call, "clock_timestamp"))
+        && !shareSequence();
+  }
+
+  /// Returns whether one may observe another; users' functions are taken to observe anything.
+  public boolean mayInteract() {
+    return has("set_config") || (calls.size() > 1 && !areIndependent());
+  }
+
+  /// Returns whether they pass values to each other through sequences or settings.
+  ///
+  /// @param usesSequences whether the user's function of an id does
+  public boolean shareState(IntPredicate usesSequences) {
+    // Even stable functions see a setting.
+    if (has("set_config")) {
+      return true;
+    }
+    for (BoundExpression.Call call : calls) {
+      Function function = call.function();
+      boolean reads =
+          function.isOfUsers()
+              ? usesSequences.test(function.id())
+              : SEQUENCE_READERS.contains(function.name());
+      if (reads && calls.size() > 1 && mayAdvanceSequence()) {
+        return true;
+      }
+    }
+    return shareSequence();
+  }
+
+  /// Returns whether one may change what `currval` and `lastval` return.
+  public boolean mayAdvanceSequence() {
+    return has("nextval")
+        || has("setval")
+        || calls.stream().anyMatch(call -> call.function().isOfUsers());
+  }
+
+  /// Returns whether two calls of `nextval` may be of one sequence.
+  private boolean shareSequence() {
+    List<BoundExpression.Call> takers = calls.stream().filter(call -> is(call, "nextval")).toList();
+    Set<Long> sequences = new HashSet<>();
+    for (BoundExpression.Call call : takers) {
+      Long sequence = oid(call.arguments().getFirst());
+      if (sequence == null || !sequences.add(sequence)) {
+        return takers.size() > 1;
+      }
+    }
+    return false;
+  }
+
+  private static @Nullable Long oid(BoundExpression sequence) {
+    return switch (sequence) {
+      case BoundExpression.Relabel cast -> oid(cast.operand());
+      case BoundExpression.Constant(_, _, _, Number oid) -> oid.longValue();
+      default -> null;
+    };
+  }
+
+  private boolean has(String builtIn) {
+    return calls.stream().anyMatch(call -> is(call, builtIn));
+  }
+
+  private static boolean is(BoundExpression.Call call, String builtIn) {
+    return !call.function().isOfUsers() && call.function().name().equals(builtIn);
+  }
+}

@@ -1,0 +1,7 @@
+/// Bound trees: typed, immutable expressions, queries and changes, and their analysis. The binder
+/// makes them, the planner rewrites them, and shards evaluate parts of them. Start with
+/// `BoundExpression` and `BoundQuery`.
+@NullMarked
+package io.halcyon.sql.bound;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,131 @@
+package io.halcyon.sql.bytes;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.TsQuery;
+import io.halcyon.sql.value.TsQuery.Joint;
+import io.halcyon.sql.value.TsVector;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `tsvector` and `tsquery` in PostgreSQL's binary format, in which they are also stored.
+/// Stateless.
+public final class SearchBytes {
+  private static final int TERM = 1;
+  private static final int OPERATOR = 2;
+  private static final int NOT = 1;
+
+  /// By their numbers, from 2.
+  private static final List<Joint> JOINTS = List.of(Joint.AND, Joint.OR, Joint.PHRASE);
+
+  private SearchBytes() {}
+
+  public static byte[] write(TsVector vector) {
+    ByteSink out = new ByteSink();
+    out.fixed32(vector.lexemes().size());
+    for (TsVector.Lexeme lexeme : vector.lexemes()) {
+      text(lexeme.text(), out);
+      sixteen(lexeme.places().size(), out);
+      lexeme.places().forEach(place -> sixteen(place.packed(), out));
+    }
+    return out.toBytes();
+  }
+
+  /// @throws java.nio.BufferUnderflowException if it ends too soon
+  public static TsVector readVector(ByteBuffer in) {
+    TsVector.Builder vector = new TsVector.Builder();
+    for (int left = in.getInt(); left > 0; left--) {
+      String lexeme = text(in);
+      List<TsVector.Place> places = new ArrayList<>();
+      for (int more = in.getChar(); more > 0; more--) {
+        places.add(TsVector.Place.of(in.getChar()));
+        require(places.getLast().position() > 0);
+      }
+      vector.add(lexeme, places);
+    }
+    return vector.build();
+  }
+
+  public static byte[] write(TsQuery query) {
+    ByteSink out = new ByteSink();
+    out.fixed32(query.nodes());
+    write(query, out);
+    return out.toBytes();
+  }
+
+  private static void write(TsQuery query, ByteSink out) {
+    switch (query) {
+      case TsQuery.Empty _ -> {}
+      case TsQuery.Term(String lexeme, boolean prefix, int weights) -> {
+        out.bytes(new byte[] {TERM, (byte) weights, (byte) (prefix ? 1 : 0)});
+        text(lexeme, out);
+      }
+      case TsQuery.Not not -> {
+        out.bytes(new byte[] {OPERATOR, NOT});
+        write(not.operand(), out);
+      }
+      case TsQuery.Pair pair -> {
+        out.bytes(new byte[] {OPERATOR, (byte) (JOINTS.indexOf(pair.joint()) + 2)});
+        if (pair.joint() == Joint.PHRASE) {
+          sixteen(pair.distance(), out);
+        }
+        write(pair.right(), out);
+        write(pair.left(), out);
+      }
+    }
+  }
+
+  /// @throws java.nio.BufferUnderflowException if it ends too soon
+  public static TsQuery readQuery(ByteBuffer in) {
+    return in.getInt() == 0 ? new TsQuery.Empty() : query(in, 0);
+  }
+
+  private static TsQuery query(ByteBuffer in, int depth) {
+    int kind = in.get();
+    int detail = in.get();
+    require(depth < TsQuery.NODES_MAX);
+    if (kind == TERM) {
+      boolean prefix = in.get() != 0;
+      return new TsQuery.Term(text(in), prefix, detail & 0xF);
+    }
+    require(kind == OPERATOR && detail >= NOT && detail < JOINTS.size() + 2);
+    if (detail == NOT) {
+      return query(in, depth + 1).not();
+    }
+    Joint joint = JOINTS.get(detail - 2);
+    int distance = joint == Joint.PHRASE ? in.getChar() : 0;
+    TsQuery right = query(in, depth + 1);
+    // Operands that wait for their partners count, too.
+    return query(in, depth + right.nodes()).joined(joint, distance, right);
+  }
+
+  private static void sixteen(int value, ByteSink out) {
+    out.octet(value >> 8);
+    out.octet(value);
+  }
+
+  private static void text(String text, ByteSink out) {
+    out.utf8(text);
+    out.octet(0);
+  }
+
+  private static String text(ByteBuffer in) {
+    int from = in.position();
+    int length = 0;
+    while (in.get() != 0) {
+      length++;
+    }
+    require(length > 0 && length <= TsVector.LEXEME_BYTES_MAX);
+    byte[] bytes = new byte[length];
+    in.get(from, bytes);
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  private static void require(boolean wellFormed) {
+    if (!wellFormed) {
+      throw new SqlError(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
+    }
+  }
+}

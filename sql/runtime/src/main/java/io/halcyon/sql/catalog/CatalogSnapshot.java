@@ -1,0 +1,481 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One version of the catalog: the {@link #whole} of it, or what is seen {@link #in} one database,
+/// namely its own objects, the roles and the databases. Ids are the cluster's, so that the whole
+/// needs no database to find something by one; its names of schemas are the first database's.
+///
+/// Versions and scopes share their {@link CatalogObjects}, so deriving one costs only what changes.
+///
+/// Immutable, but for what it works out when it is asked.
+public final class CatalogSnapshot {
+  /// First id of what users make, as in PostgreSQL.
+  public static final int FIRST_USER_ID = 16_384;
+
+  /// In the place of a database's id: all of them.
+  public static final int CLUSTER = 0;
+
+  private final long version;
+  // Of the version as it was loaded, whatever has been put in since.
+  public final long storedBytes;
+  private final int scope;
+  private final CatalogObjects objects;
+  private volatile @Nullable List<Descriptor> all;
+  private volatile @Nullable List<RoleDescriptor> roles;
+  private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
+  private final Routines routines;
+  private final PartitionTrees partitions;
+  // The same version in other scopes, as far as they were asked for; all of them share this.
+  private final Map<Integer, CatalogSnapshot> scopes;
+
+  /// Makes the whole.
+  ///
+  /// @param version counts the committed changes
+  public CatalogSnapshot(long version, Collection<Descriptor> descriptors) {
+    this(version, descriptors, 0);
+  }
+
+  public CatalogSnapshot(long version, Collection<Descriptor> descriptors, long storedBytes) {
+    this(version, storedBytes, CatalogObjects.of(descriptors), CLUSTER, new ConcurrentHashMap<>());
+  }
+
+  private CatalogSnapshot(
+      long version,
+      long storedBytes,
+      CatalogObjects objects,
+      int scope,
+      Map<Integer, CatalogSnapshot> scopes) {
+    this.version = version;
+    this.storedBytes = storedBytes;
+    this.scope = scope;
+    this.objects = objects;
+    this.scopes = scopes;
+    this.routines = new Routines(this);
+    this.partitions = new PartitionTrees(this);
+  }
+
+  /// Returns the id of the database that an object is in; {@link #CLUSTER} for roles and databases.
+  public int databaseOf(Descriptor object) {
+    return objects.databaseOf(object);
+  }
+
+  /// Returns this version as the sessions of a database see it; the same object each time.
+  ///
+  /// @throws SqlError 3D000 if it has no such database
+  public CatalogSnapshot in(int database) {
+    if (database == scope) {
+      return this;
+    }
+    if (database != CLUSTER && !(find(database) instanceof DatabaseDescriptor)) {
+      throw new SqlError(
+              SqlState.INVALID_CATALOG_NAME,
+              "database with OID %d does not exist".formatted(database))
+          .withDetail("It has been dropped, or did not exist at the read timestamp.");
+    }
+    scopes.putIfAbsent(scope, this);
+    return scopes.computeIfAbsent(
+        database, _ -> new CatalogSnapshot(version, storedBytes, objects, database, scopes));
+  }
+
+  /// Returns this version with the objects of all databases.
+  public CatalogSnapshot whole() {
+    return in(CLUSTER);
+  }
+
+  /// Returns the database whose schemas names mean.
+  public DatabaseDescriptor database() {
+    return (DatabaseDescriptor) Objects.requireNonNull(find(databaseId()));
+  }
+
+  private int databaseId() {
+    return scope == CLUSTER ? DatabaseDescriptor.FIRST_ID : scope;
+  }
+
+  /// Returns the database of a name; null if there is none.
+  public @Nullable DatabaseDescriptor database(String name) {
+    return name.equals(DatabaseDescriptor.MAINTENANCE_NAME)
+        ? whole().database()
+        : named(DatabaseDescriptor.class, ObjectName.DATABASES, name);
+  }
+
+  /// Returns the database of a name.
+  ///
+  /// @throws SqlError 3D000 if there is none
+  public DatabaseDescriptor requireDatabase(String name) {
+    DatabaseDescriptor found = database(name);
+    if (found == null) {
+      throw DatabaseDescriptor.missing(name);
+    }
+    return found;
+  }
+
+  /// Returns the database that a relation's name begins with; if it names none, {@link
+  /// #database()}.
+  ///
+  /// @throws SqlError 3D000 if there is no such database
+  public DatabaseDescriptor databaseNamedIn(List<String> name) {
+    return name.size() == 3 ? requireDatabase(name.getFirst()) : database();
+  }
+
+  public Collection<DatabaseDescriptor> databases() {
+    return ofKind(DatabaseDescriptor.class, CLUSTER);
+  }
+
+  public long version() {
+    return version;
+  }
+
+  /// Returns the same version with objects put in, new or in the place of others, and some gone.
+  public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
+    return at(version, storedBytes, written, removed);
+  }
+
+  /// As {@link #with}, but as another committed version.
+  public CatalogSnapshot at(
+      long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
+    return new CatalogSnapshot(
+        newVersion, bytes, objects.with(written, removed), scope, new ConcurrentHashMap<>());
+  }
+
+  /// Returns the ids of all objects, in any database, that may differ in another version.
+  public List<Integer> changedIds(CatalogSnapshot other) {
+    return objects.diff(other.objects);
+  }
+
+  /// Returns how many objects this version and those that share objects with it have indexed,
+  /// compared or listed: a measure of work that does not depend on the machine.
+  public long objectsVisited() {
+    return objects.visited();
+  }
+
+  /// Returns the visible objects under a key, by id.
+  List<Descriptor> lookUp(Lookup lookup, int key) {
+    List<Descriptor> found = objects.lookUp(lookup, key);
+    found.removeIf(object -> find(object.id()) == null);
+    return found;
+  }
+
+  /// Returns the ids of the databases whose objects are visible.
+  List<Integer> visibleDatabases() {
+    return scope == CLUSTER ? databases().stream().map(Descriptor::id).toList() : List.of(scope);
+  }
+
+  /// Returns the visible schemas, functions or types of a class, by id.
+  public <D extends Descriptor> List<D> ofKind(Class<D> kind) {
+    return visibleDatabases().stream()
+        .flatMap(database -> ofKind(kind, database).stream())
+        .sorted(Comparator.comparingInt(Descriptor::id))
+        .toList();
+  }
+
+  private <D> List<D> ofKind(Class<D> kind, int database) {
+    return only(kind, lookUp(Lookup.KIND, Lookup.hash(database, kind.getName())));
+  }
+
+  boolean hasFunctions() {
+    return Lists.any(
+        visibleDatabases(),
+        database ->
+            objects.hasAny(Lookup.KIND, Lookup.hash(database, FunctionDescriptor.class.getName())));
+  }
+
+  static <D> List<D> only(Class<D> kind, List<Descriptor> found) {
+    return Lists.map(Lists.filter(found, kind::isInstance), kind::cast);
+  }
+
+  /// Returns the objects that have a name, themselves or for an index, by id.
+  public List<Descriptor> holders(ObjectName name) {
+    return Lists.filter(
+        lookUp(Lookup.NAME, Lookup.hash(name.within(), name.name())),
+        object -> ObjectName.of(object).contains(name));
+  }
+
+  /// Of two with one name, which old releases allowed, the younger has it.
+  private <D> @Nullable D named(Class<D> kind, int within, String name) {
+    for (Descriptor object : lookUp(Lookup.NAME, Lookup.hash(within, name)).reversed()) {
+      if (kind.isInstance(object)
+          && object.name().equals(name)
+          && ObjectName.within(object) == within) {
+        return kind.cast(object);
+      }
+    }
+    return null;
+  }
+
+  /// Returns the relations that have a name in a schema, themselves or for an index.
+  public List<Descriptor> relationsNamed(int schema, String name) {
+    return Lists.filter(holders(new ObjectName(schema, name)), Relation.class::isInstance);
+  }
+
+  /// Returns the relations, types and functions of a schema, by id.
+  public List<Descriptor> inSchema(int schema) {
+    return Lists.filter(
+        lookUp(Lookup.REFERENCE, schema), object -> Math.abs(ObjectName.within(object)) == schema);
+  }
+
+  /// Returns the session's temporary schema, if it has one, and the objects in it.
+  public List<Descriptor> temporary() {
+    int schema = SchemaDescriptor.TEMPORARY.id();
+    return Stream.concat(Stream.ofNullable(find(schema)), inSchema(schema).stream()).toList();
+  }
+
+  /// Returns the objects that may have an index, constraint or storage number of an id.
+  public List<Descriptor> withPart(int id) {
+    return lookUp(Lookup.PART, id);
+  }
+
+  /// See {@link Dependents#of}; none if there is no such object.
+  public List<Descriptor> dependents(int id) {
+    Descriptor object = find(id);
+    return object == null ? List.of() : new Dependents(this).of(object);
+  }
+
+  /// Returns whether a table or an index is stored under a number.
+  public boolean leadsTo(int storage) {
+    return withPart(storage).stream()
+        .anyMatch(descriptor ->
+            descriptor instanceof TableDescriptor table
+                && (table.storage() == storage
+                    || table.indexes().stream().anyMatch(i -> i.storage() == storage)));
+  }
+
+  /// Returns all objects that are seen, by id. Not for DDL, whose cost must not grow with them.
+  public Collection<Descriptor> all() {
+    List<Descriptor> known = all;
+    if (known == null) {
+      known =
+          Stream.concat(Stream.of(CLUSTER), visibleDatabases().stream())
+              .flatMap(database -> objects.lookUp(Lookup.DATABASE, database).stream())
+              .sorted(Comparator.comparingInt(Descriptor::id))
+              .toList();
+      all = known;
+    }
+    objects.visit(known.size());
+    return known;
+  }
+
+  public @Nullable Descriptor find(int id) {
+    CatalogObjects.Placed placed = objects.placed(id);
+    return placed != null
+            && (scope == CLUSTER || placed.database() == scope || placed.database() == CLUSTER)
+        ? placed.object()
+        : null;
+  }
+
+  public Routines routines() {
+    return routines;
+  }
+
+  public PartitionTrees partitions() {
+    return partitions;
+  }
+
+  public @Nullable SchemaDescriptor schema(String name) {
+    return named(SchemaDescriptor.class, databaseId(), name);
+  }
+
+  public @Nullable RoleDescriptor role(String name) {
+    return named(RoleDescriptor.class, ObjectName.ROLES, name);
+  }
+
+  /// Returns the role whose rights everybody has.
+  public RoleDescriptor everybody() {
+    return Objects.requireNonNullElse(role(RoleDescriptor.PUBLIC.name()), RoleDescriptor.PUBLIC);
+  }
+
+  /// Returns all roles, {@link #everybody} among them.
+  public Collection<RoleDescriptor> roles() {
+    List<RoleDescriptor> known = roles;
+    if (known == null) {
+      known = List.copyOf(ofKind(RoleDescriptor.class, CLUSTER));
+      roles = known;
+    }
+    return known;
+  }
+
+  /// Returns the owner of an object. What nobody owns is the first role's.
+  public RoleDescriptor owner(int object) {
+    for (RoleDescriptor role : roles()) {
+      if (role.owns().contains(object)) {
+        return role;
+      }
+    }
+    return (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
+  }
+
+  /// Returns the name of a schema that is there.
+  public String schemaName(int id) {
+    return find(id) instanceof SchemaDescriptor schema ? schema.name() : "?";
+  }
+
+  public @Nullable Relation relation(int schema, String name) {
+    return named(Relation.class, schema, name);
+  }
+
+  /// Returns the table that has an index of a name.
+  public @Nullable TableDescriptor tableOfIndex(int schema, String name) {
+    for (Descriptor object : relationsNamed(schema, name).reversed()) {
+      if (object instanceof TableDescriptor table && table.index(name) != null) {
+        return table;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the type of a name that users have made; null if there is none.
+  public @Nullable OwnType ownType(int schema, String name) {
+    return named(OwnType.class, schema, name);
+  }
+
+  public @Nullable CollationDescriptor collation(int schema, String name) {
+    return named(CollationDescriptor.class, schema, name);
+  }
+
+  /// Returns the tables with columns of a type, or of what is made of it.
+  public List<TableDescriptor> having(OwnType type) {
+    List<TableDescriptor> having = new ArrayList<>();
+    for (Descriptor other : new Dependents(this).of(type)) {
+      if (other instanceof TableDescriptor table && table.columns().stream().anyMatch(type::isOf)) {
+        having.add(table);
+      }
+    }
+    return having;
+  }
+
+  /// Returns a type, built in or not; null if there is none of that OID.
+  public @Nullable SqlType findType(int oid) {
+    if (RowTypes.relation(oid) != 0) {
+      return RowTypes.find(oid, this);
+    }
+    SqlType builtIn = Types.find(oid);
+    CatalogObjects.ResolvedType own = builtIn == null ? objects.type(oid) : null;
+    return own == null || find(own.definition()) == null ? builtIn : own.type();
+  }
+
+  /// Returns the user-defined type that an OID means, or arrays of which it means; else null.
+  public @Nullable OwnType definitionOf(int oid) {
+    CatalogObjects.ResolvedType own = objects.type(oid);
+    return own == null ? null : (OwnType) find(own.definition());
+  }
+
+  /// Returns the types and functions of a database that texts may name, by id.
+  List<Descriptor> namedIn(List<String> texts, int database) {
+    Map<Integer, Descriptor> found = new TreeMap<>();
+    for (String word : Words.in(texts)) {
+      lookUp(Lookup.NAME_WORD, Lookup.hash(database, word))
+          .forEach(each -> found.put(each.id(), each));
+    }
+    return found.values().stream().filter(each -> databaseOf(each) == database).toList();
+  }
+
+  /// Returns a type that is there.
+  public SqlType type(int oid) {
+    return Objects.requireNonNull(findType(oid), () -> "no type " + oid);
+  }
+
+  /// Returns a table that is there.
+  public TableDescriptor table(int id) {
+    if (find(id) instanceof TableDescriptor table) {
+      return table;
+    }
+    throw new IllegalArgumentException("no table " + id);
+  }
+
+  /// Returns the tables that have policies, or have row-level security without any.
+  public List<TableDescriptor> secured() {
+    List<TableDescriptor> secured = new ArrayList<>();
+    for (Descriptor other : all()) {
+      if (other instanceof TableDescriptor table && !table.security().equals(RowSecurity.NONE)) {
+        secured.add(table);
+      }
+    }
+    return secured;
+  }
+
+  /// Returns the sequences that belong to columns of a table.
+  public List<SequenceDescriptor> sequencesOf(int table) {
+    List<SequenceDescriptor> owned = new ArrayList<>();
+    for (Descriptor other : lookUp(Lookup.REFERENCE, table)) {
+      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == table) {
+        owned.add(sequence);
+      }
+    }
+    return owned;
+  }
+
+  /// Returns whether a table of this catalog is the same in a later one.
+  public boolean sameTable(int id, CatalogSnapshot later) {
+    return version == later.version || table(id).equals(later.find(id));
+  }
+
+  /// Returns the tables with foreign keys that refer to a table.
+  public List<TableDescriptor> referring(int table) {
+    return only(TableDescriptor.class, lookUp(Lookup.FOREIGN_KEY, table));
+  }
+
+  /// Returns the tables that foreign keys may lead to when the rows of one change, itself included.
+  public Set<Integer> reachedFrom(int table) {
+    Set<Integer> reached = new TreeSet<>();
+    Set<Integer> changing = new HashSet<>(Set.of(table));
+    Deque<Integer> left = new ArrayDeque<>(changing);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      table(id).foreignKeys().forEach(key -> reached.add(key.table()));
+      for (TableDescriptor referenced : partitions.withAncestors(table(id))) {
+        referring(referenced.id()).stream()
+            .filter(
+                child -> Lists.any(child.foreignKeys(), key -> child.inheritedFrom(key.id()) == 0))
+            .map(TableDescriptor::id)
+            .filter(changing::add)
+            .forEach(left::add);
+      }
+    }
+    reached.addAll(changing);
+    return reached;
+  }
+
+  /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
+  public boolean taken(int schema, String name) {
+    return Lists.any(
+        holders(new ObjectName(schema, name)),
+        each -> each instanceof Relation || each instanceof CompositeDescriptor);
+  }
+
+  /// Returns a relation as the binder sees it.
+  public synchronized RelationDescriptor described(Relation relation) {
+    return switch (relation) {
+      case TableDescriptor table ->
+          bound.computeIfAbsent(table.id(), _ -> table.relation(schemaName(table.schema())));
+      case ViewDescriptor view -> bound.computeIfAbsent(view.id(), _ -> view.relation(this));
+      case SequenceDescriptor sequence -> sequence.relation(this);
+    };
+  }
+
+  /// Returns a type of an earlier catalog with the labels or fields that it has in this one, if
+  /// any. Values of enums that are held stay what they are, since places never change.
+  public SqlType current(SqlType type) {
+    SqlType now = type.isAlterable() ? findType(type.oid()) : null;
+    return now == null ? type : now.declaredAs(type.domain());
+  }
+}

@@ -1,0 +1,406 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// One version of the catalog along a search path: what names mean in a session.
+public final class CatalogView implements Catalog {
+  private static final String SYSTEM = "pg_catalog";
+
+  private final CatalogSnapshot snapshot;
+  private final List<String> searchPath;
+  private final Map<String, Map<String, RelationDescriptor>> virtual;
+  // The view whose query the names of relations are from; null for a statement's own.
+  private final @Nullable Relation inside;
+  private final boolean sealed;
+
+  /// @param searchPath names of schemas; those that there are not are passed over
+  /// @param virtual relations that are computed, by schema and name
+  public CatalogView(
+      CatalogSnapshot snapshot,
+      List<String> searchPath,
+      Map<String, Map<String, RelationDescriptor>> virtual) {
+    this(snapshot, withSystem(searchPath, snapshot), virtual, null, false);
+  }
+
+  private CatalogView(
+      CatalogSnapshot snapshot,
+      List<String> searchPath,
+      Map<String, Map<String, RelationDescriptor>> virtual,
+      @Nullable Relation inside,
+      boolean sealed) {
+    this.snapshot = snapshot;
+    this.searchPath = searchPath;
+    this.virtual = virtual;
+    this.inside = inside;
+    this.sealed = sealed;
+  }
+
+  /// Returns what names mean in the functions of checks and indexes. These have `public` on their
+  /// path unasked, so it adds no overloads: whoever may make one there would decide for them.
+  public CatalogView sealed() {
+    return new CatalogView(snapshot, searchPath, virtual, inside, true);
+  }
+
+  /// Returns what names mean in the query of a view, materialized or not. Its reader's search path
+  /// must not lead it to other tables: nobody asks whether he may read those.
+  public CatalogView inside(Relation view) {
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed);
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return inside((Relation) Objects.requireNonNull(snapshot.find((int) view))).relation(name);
+  }
+
+  @Override
+  public CheckOption checkOption(long view) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found && found.check() != null
+        ? found.check()
+        : CheckOption.NONE;
+  }
+
+  @Override
+  public boolean isTriggered(long view, Command command) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found
+        && !found.insteadOf(TriggerDescriptor.Event.valueOf(command.name())).isEmpty();
+  }
+
+  @Override
+  public boolean isBarrier(long view) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found
+        && found.has(ViewDescriptor.BARRIER);
+  }
+
+  /// Returns the stored relation that a view has by a name.
+  private @Nullable RelationDescriptor used(Relation view, List<String> name) {
+    Relation.Found found = view.names().get(Relation.written(name));
+    for (int id : view.uses()) {
+      if (snapshot.find(id) instanceof Relation used) {
+        if (found != null && found.id() == id) {
+          return snapshot.described(used).showing(found.columns());
+        }
+        // Views that were made before names were kept go by those that their tables have now.
+        if (view.names().isEmpty() && used.name().equals(name.getLast())) {
+          return snapshot.described(used);
+        }
+      }
+    }
+    return null;
+  }
+
+  /// The system's own names come first, unless the path says otherwise.
+  private static List<String> withSystem(List<String> path, CatalogSnapshot snapshot) {
+    List<String> whole = new ArrayList<>();
+    String temporary = SchemaDescriptor.TEMPORARY.name();
+    if (!path.contains(temporary) && snapshot.schema(temporary) != null) {
+      whole.add(temporary);
+    }
+    if (!path.contains(SYSTEM)) {
+      whole.add(SYSTEM);
+    }
+    whole.addAll(path);
+    return List.copyOf(whole);
+  }
+
+  /// Returns the names of the schemas that are searched, in their order.
+  public List<String> searchPath() {
+    return searchPath;
+  }
+
+  public CatalogSnapshot snapshot() {
+    return snapshot;
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relation(List<String> name) {
+    RelationDescriptor used = inside == null ? null : used(inside, name);
+    if (used != null) {
+      return used;
+    }
+    String last = name.getLast();
+    for (String schema : schemas(name)) {
+      RelationDescriptor computed = virtual.getOrDefault(schema, Map.of()).get(last);
+      if (computed != null) {
+        return computed;
+      }
+      Relation found = inside == null ? stored(schema, last) : null;
+      if (found != null) {
+        return snapshot.described(found);
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Relation stored(String schemaName, String name) {
+    SchemaDescriptor schema = snapshot.schema(schemaName);
+    return schema == null ? null : snapshot.relation(schema.id(), name);
+  }
+
+  private List<String> schemas(List<String> name) {
+    return switch (name.size()) {
+      case 1 -> searchPath;
+      case 2 -> List.of(name.getFirst());
+      case 3 -> {
+        if (!snapshot.database().equals(snapshot.database(name.getFirst()))) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cross-database references are not implemented: \"%s\""
+                  .formatted(String.join(".", name)));
+        }
+        yield List.of(name.get(1));
+      }
+      default ->
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "improper qualified name (too many dotted names): " + String.join(".", name));
+    };
+  }
+
+  /// Returns what is stored under a name: a table, view or sequence; null if nothing is.
+  public @Nullable Relation find(List<String> name) {
+    for (String schema : schemas(name)) {
+      Relation found = stored(schema, name.getLast());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the table that has an index of a name; null if there is none.
+  public @Nullable TableDescriptor tableOfIndex(List<String> name) {
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      TableDescriptor table =
+          schema == null ? null : snapshot.tableOfIndex(schema.id(), name.getLast());
+      if (table != null) {
+        return table;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the schema in which a new object of a name is made.
+  ///
+  /// @throws SqlError if there is no such schema
+  public SchemaDescriptor schemaForNew(List<String> name) {
+    if (name.size() > 1) {
+      String wanted = schemas(name).getFirst();
+      SchemaDescriptor schema = snapshot.schema(wanted);
+      if (virtual.containsKey(wanted)) {
+        throw new SqlError(
+            SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + wanted);
+      }
+      if (wanted.equals(SchemaDescriptor.TEMPORARY.name())) {
+        throw SqlError.unsupported("a temporary object other than a table, view or sequence");
+      }
+      if (schema == null) {
+        throw new SqlError(
+            SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(wanted));
+      }
+      return schema;
+    }
+    for (String candidate : searchPath) {
+      SchemaDescriptor schema = snapshot.schema(candidate);
+      if (schema != null && !SchemaDescriptor.isTemporary(schema)) {
+        return schema;
+      }
+    }
+    throw new SqlError(SqlState.INVALID_SCHEMA_NAME, "no schema has been selected to create in");
+  }
+
+  @Override
+  public @Nullable SqlType type(List<String> name) {
+    SqlType builtIn = Catalog.BUILT_IN.type(name);
+    // Users had types of these names before they were built in.
+    if (builtIn != null
+        && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
+            && ownType(name) != null)) {
+      return builtIn;
+    }
+    OwnType own = ownType(name);
+    if (own != null) {
+      return snapshot.type(own.id());
+    }
+    if (find(name) instanceof Descriptor relation) {
+      return RowTypes.of(relation, snapshot);
+    }
+    // As PostgreSQL names the types of arrays.
+    List<String> element = new ArrayList<>(name);
+    element.set(name.size() - 1, name.getLast().substring(1));
+    boolean array = name.getLast().startsWith("_") && !element.getLast().isEmpty();
+    SqlType of = array ? type(element) : null;
+    return of == null
+        ? null
+        : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
+  }
+
+  /// Predefined collations come first, so that a new one cannot change what a stored text means.
+  @Override
+  public @Nullable Collation collation(List<String> name) {
+    CollationDescriptor own = ownCollation(name);
+    if (own != null) {
+      return own.definition().refreshed();
+    }
+    Collation found = Catalog.BUILT_IN.collation(name);
+    return Collation.DEFAULT.equals(found)
+        ? Objects.requireNonNullElse(defaultCollation(), Collation.DEFAULT)
+        : found;
+  }
+
+  /// Returns the user's collation that a name means; null if it means none.
+  public @Nullable CollationDescriptor ownCollation(List<String> name) {
+    if (Catalog.BUILT_IN.collation(name) != null) {
+      return null;
+    }
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      CollationDescriptor found =
+          schema == null ? null : snapshot.collation(schema.id(), name.getLast());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public String collationName(int oid) {
+    return snapshot.find(oid) instanceof CollationDescriptor own
+        ? own.name()
+        : Catalog.BUILT_IN.collationName(oid);
+  }
+
+  /// Returns the name of a collation as SQL, with its schema unless it is found without.
+  public String collationText(int oid) {
+    return snapshot.find(oid) instanceof CollationDescriptor own
+            && !own.equals(ownCollation(List.of(own.name())))
+        ? QuotedName.joined(List.of(snapshot.schemaName(own.schema()), own.name()))
+        : QuotedName.of(collationName(oid));
+  }
+
+  @Override
+  public @Nullable Collation defaultCollation() {
+    Collation stored = snapshot.database().collation();
+    return stored == null ? null : stored.refreshed();
+  }
+
+  /// Returns the type of a name that users have made; null if there is none.
+  public @Nullable OwnType ownType(List<String> name) {
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      OwnType found = schema == null ? null : snapshot.ownType(schema.id(), name.getLast());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public List<Function> functions(List<String> name) {
+    List<FunctionDescriptor> own = ownFunctions(name);
+    if (!own.isEmpty()) {
+      return Lists.map(own, each -> snapshot.routines().of(each.id()).signature());
+    }
+    List<Function> builtIn = Catalog.BUILT_IN.functions(name);
+    // Dumps name what an extension adds to a built-in function with the extension's schema.
+    return builtIn.isEmpty() ? Extension.overloads(name.getLast()) : builtIn;
+  }
+
+  @Override
+  public List<Function> overloads(List<String> name) {
+    return overloads(name, null);
+  }
+
+  /// Returns those for a name in the body of a function: see {@link Routines#mayOverload}.
+  ///
+  /// @param caller null outside of any
+  public List<Function> overloads(List<String> name, @Nullable FunctionDescriptor caller) {
+    List<Function> builtIn = Catalog.BUILT_IN.functions(name);
+    Routines routines = snapshot.routines();
+    if (builtIn.isEmpty() || routines.isEmpty()) {
+      return functions(name);
+    }
+    // An extension's functions stand for what its users would have had to install: theirs go first.
+    int systemAt =
+        name.size() > 1 || Extension.ofFunctions(name.getLast()) != null
+            ? searchPath.size()
+            : searchPath.indexOf(SYSTEM);
+    List<Function> before = new ArrayList<>();
+    List<Function> after = new ArrayList<>(builtIn);
+    for (FunctionDescriptor own : alongPath(name)) {
+      if (name.size() > 1 || caller == null || routines.mayOverload(own, caller)) {
+        boolean first = searchPath.indexOf(snapshot.schemaName(own.schema())) < systemAt;
+        (first ? before : after).add(routines.of(own.id()).signature());
+      }
+    }
+    before.addAll(after);
+    return before;
+  }
+
+  @Override
+  public int schemaOf(Function function) {
+    return function.isOfUsers() ? snapshot.routines().of(function.id()).descriptor().schema() : 0;
+  }
+
+  /// Returns the users' functions that a call in a stored text may mean, in the order of the path;
+  /// none if the name is a built-in one's. Else whoever may make functions could change what stored
+  /// texts mean, and be handed what a view hides.
+  public List<FunctionDescriptor> ownFunctions(List<String> name) {
+    boolean none =
+        snapshot.routines().isEmpty()
+            || (name.size() == 1 && !Catalog.BUILT_IN.functions(name).isEmpty());
+    return none ? List.of() : alongPath(name);
+  }
+
+  /// Returns the users' functions of a name, be it a built-in one's or not. Each hides those with
+  /// the same arguments that come later in the path.
+  public List<FunctionDescriptor> madeFunctions(List<String> name) {
+    Map<List<Integer>, FunctionDescriptor> visible = new LinkedHashMap<>();
+    alongPath(name).forEach(each -> visible.putIfAbsent(each.argumentTypes(), each));
+    return List.copyOf(visible.values());
+  }
+
+  private List<FunctionDescriptor> alongPath(List<String> name) {
+    List<FunctionDescriptor> found = new ArrayList<>();
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      boolean hidden =
+          sealed && !found.isEmpty() && schemaName.equals(SchemaDescriptor.PUBLIC_NAME);
+      if (schema != null && !hidden) {
+        found.addAll(snapshot.routines().named(schema.id(), name.getLast()));
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
+    return Catalog.BUILT_IN.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public boolean hasSchema(String name) {
+    return snapshot.schema(name) != null || virtual.containsKey(name);
+  }
+}

@@ -1,0 +1,249 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.Collation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What objects of a catalog rest on. Expressions and queries are kept as text, so where one only
+/// seems to name something, that counts. Immutable.
+public final class Dependencies {
+  /// What follows the id of a sequence where a text names one.
+  public static final String AS_SEQUENCE = "::pg_catalog.regclass";
+
+  private static final Pattern SEQUENCE =
+      Pattern.compile("(\\d{1,10})" + Pattern.quote(AS_SEQUENCE));
+
+  /// A string, in which nothing is meant, or a {@link #mention}.
+  private static final Pattern MENTION =
+      Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+
+  private final CatalogSnapshot catalog;
+
+  public Dependencies(CatalogSnapshot catalog) {
+    this.catalog = catalog;
+  }
+
+  /// Returns how the query of a view has a relation as a value, whatever that is called by now.
+  public static String mention(int relation) {
+    return "CAST(" + relation + " AS pg_catalog.regclass)";
+  }
+
+  /// Returns the ids of the relations that a view reads, and of the others that it mentions.
+  public static List<Integer> needs(Relation view) {
+    String query = view.query();
+    if (query == null || !query.contains("regclass")) {
+      return view.uses();
+    }
+    Stream<Integer> mentioned =
+        MENTION
+            .matcher(query)
+            .results()
+            .filter(found -> found.group(1) != null)
+            .map(found -> Integer.valueOf(found.group(1)))
+            .filter(id -> id != view.id());
+    return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
+  }
+
+  /// Returns whether an expression or the query of an object seems to name a type.
+  public static boolean names(Descriptor object, OwnType type) {
+    return texts(object).stream().anyMatch(text -> names(text, type));
+  }
+
+  /// Returns whether a text seems to name a type.
+  public static boolean names(String text, OwnType type) {
+    String name = type.name().replace("\"", "\"\"");
+    return text.contains(name)
+        && Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(name)))
+            .matcher(text)
+            .find();
+  }
+
+  /// Returns whether an expression or the query of an object seems to call a function of a name.
+  /// Those of users are kept with their schema.
+  public static boolean calls(
+      Descriptor object, FunctionDescriptor function, CatalogSnapshot catalog) {
+    return texts(object).stream().anyMatch(text -> calls(text, function, catalog));
+  }
+
+  /// Returns whether a text seems to.
+  public static boolean calls(String text, FunctionDescriptor function, CatalogSnapshot catalog) {
+    String name = function.name().replace("\"", "\"\"");
+    if (!text.contains(name)) {
+      return false;
+    }
+    String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
+    String call = "(?<![\\w$'\"])%s\\.%s\\(".formatted(written(schema), written(name));
+    // Nothing is called inside of quotes.
+    return Pattern.compile("(" + call + ")|'[^']*'|\"[^\"]*\"")
+        .matcher(text)
+        .results()
+        .anyMatch(found -> found.group(1) != null);
+  }
+
+  /// Returns the pattern of a name. Without quotes one like `t WHERE ` would match what is no call.
+  private static String written(String name) {
+    String bare = Pattern.quote(name);
+    String quoted = '"' + bare + '"';
+    return name.matches("[\\w$\\P{ASCII}]+") ? "(?:%s|%s)".formatted(quoted, bare) : quoted;
+  }
+
+  /// Returns ids with those of all that they rest on, directly or not, and of the tables that their
+  /// own foreign keys refer to.
+  public Set<Integer> of(Collection<Integer> ids) {
+    Set<Integer> reached = new HashSet<>(ids);
+    Deque<Integer> left = new ArrayDeque<>(ids);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      Descriptor object = catalog.find(id);
+      if (object != null) {
+        direct(object).stream().filter(reached::add).forEach(left::add);
+      }
+    }
+    for (int id : ids) {
+      if (catalog.find(id) instanceof TableDescriptor table) {
+        table.foreignKeys().forEach(key -> reached.add(key.table()));
+      }
+    }
+    return reached;
+  }
+
+  /// The inverse of {@link #of}: returns the objects for which that would contain an id.
+  public Set<Integer> on(int target) {
+    Set<Integer> reached = new HashSet<>(Set.of(target));
+    Deque<Integer> left = new ArrayDeque<>(reached);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      for (Descriptor other : catalog.dependents(id)) {
+        if (direct(other).contains(id) && reached.add(other.id())) {
+          left.add(other.id());
+        }
+      }
+    }
+    catalog.referring(target).forEach(child -> reached.add(child.id()));
+    return reached;
+  }
+
+  /// Returns what an object is in or refers to by id, apart from types and foreign keys.
+  static List<Integer> byId(Descriptor object) {
+    List<Integer> ids = new ArrayList<>();
+    if (object instanceof Relation relation) {
+      ids.add(relation.schema());
+      ids.addAll(needs(relation));
+      relation.triggers().forEach(trigger -> ids.add(trigger.function()));
+    }
+    if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
+      ids.add(schema.database());
+    }
+    if (object instanceof CollationDescriptor collation) {
+      ids.add(collation.schema());
+    }
+    CollationDescriptor.in(object).stream()
+        .map(Collation::oid)
+        .filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID)
+        .forEach(ids::add);
+    if (object instanceof OwnType type) {
+      ids.add(type.schema());
+    }
+    if (object instanceof TableDescriptor table && table.partition() != null) {
+      ids.add(table.parent());
+    }
+    if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
+      ids.add(sequence.ownerTable());
+    }
+    for (String text : texts(object)) {
+      SEQUENCE
+          .matcher(text)
+          .results()
+          .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
+    }
+    if (object instanceof FunctionDescriptor function) {
+      ids.add(function.schema());
+      ids.addAll(function.relations());
+      ids.addAll(function.supportFunctions());
+    }
+    if (object instanceof TableDescriptor table) {
+      for (Policy policy : table.security().policies()) {
+        ids.addAll(policy.roles());
+        policy
+            .conditions()
+            .forEach(each -> each.names().values().forEach(used -> ids.add(used.id())));
+      }
+    }
+    return ids;
+  }
+
+  List<Integer> direct(Descriptor object) {
+    List<Integer> ids = byId(object);
+    for (int oid : userTypes(object)) {
+      OwnType type = catalog.definitionOf(oid);
+      if (type != null) {
+        ids.add(type.id());
+      }
+    }
+    List<String> texts = texts(object);
+    for (Descriptor other : catalog.namedIn(texts, catalog.databaseOf(object))) {
+      if ((other instanceof FunctionDescriptor function
+              && Lists.any(texts, text -> calls(text, function, catalog)))
+          || (other instanceof CollationDescriptor collation && collation.namedIn(texts, catalog))
+          || (other instanceof OwnType type && Lists.any(texts, text -> names(text, type)))) {
+        ids.add(other.id());
+      }
+    }
+    return ids;
+  }
+
+  /// Returns the OIDs of the types of an object's columns, fields or parameters that are not built
+  /// in.
+  static List<Integer> userTypes(Descriptor object) {
+    return types(object).filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
+  }
+
+  static Stream<Integer> types(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table ->
+          table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain()));
+      case ViewDescriptor view -> view.types().stream();
+      case DomainDescriptor domain -> Stream.of(domain.type());
+      case CompositeDescriptor composite ->
+          composite.attributes().stream().map(CompositeDescriptor.Attribute::type);
+      case FunctionDescriptor function ->
+          Stream.concat(
+              Stream.of(function.result(), function.stateType()),
+              function.parameters().stream().map(FunctionDescriptor.Parameter::type));
+      default -> Stream.empty();
+    };
+  }
+
+  /// Returns the expressions of an object, and its query if it has one.
+  public static List<String> texts(Descriptor object) {
+    List<@Nullable String> texts = new ArrayList<>();
+    if (object instanceof Relation relation) {
+      texts.add(relation.query());
+    }
+    if (object instanceof TableDescriptor table) {
+      table.columns().forEach(column -> texts.add(column.defaultText()));
+      table.checks().forEach(check -> texts.add(check.condition()));
+      table.triggers().forEach(trigger -> texts.add(trigger.condition()));
+      for (Policy policy : table.security().policies()) {
+        policy.conditions().forEach(condition -> texts.add(condition.text()));
+      }
+      table.indexes().forEach(index -> texts.addAll(index.texts()));
+      if (table.partitionKey() != null) {
+        texts.addAll(table.partitionKey().texts());
+      }
+    }
+    if (object instanceof DomainDescriptor domain) {
+      texts.add(domain.defaultText());
+      domain.checks().stream().map(CheckDescriptor::condition).forEach(texts::add);
+    }
+    return texts.stream().filter(Objects::nonNull).toList();
+  }
+}

@@ -1,0 +1,76 @@
+package io.halcyon.sql.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Descriptors as JSON, the form in which they are stored and sent to shards. Stateless.
+public final class DescriptorCodec {
+  public static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
+          .build();
+
+  /// Stands before the JSON of an object that an earlier release must not read: it would pass over
+  /// the fields that it does not know, and so take an inverted index for an ordered one when it
+  /// restores a backup.
+  public static final String NEEDS_LEVEL = "needs_level_";
+
+  private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
+
+  private DescriptorCodec() {}
+
+  /// Has the JSON library look at the classes of tables now, which takes a fifth of a second.
+  public static void warmUp() {
+    var _ = JSON.writerFor(TableDescriptor.class);
+    var _ = JSON.readerFor(TableDescriptor.class);
+    var _ = parse(format(SchemaDescriptor.TEMPORARY));
+  }
+
+  /// Returns an object as it is stored.
+  public static byte[] format(Descriptor descriptor) {
+    try {
+      ObjectWriter writer = JSON.writerFor(Descriptor.class);
+      int level = CatalogLevel.of(descriptor);
+      return level > 0
+          ? (NEEDS_LEVEL + level + " " + writer.writeValueAsString(descriptor))
+              .getBytes(StandardCharsets.UTF_8)
+          : writer.writeValueAsBytes(descriptor);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("a descriptor that is no JSON", e);
+    }
+  }
+
+  /// Reads an object that {@link #format} wrote.
+  ///
+  /// @throws SqlError XX001 if it is damaged, 55000 if a later release has written it
+  public static Descriptor parse(byte[] stored) {
+    Matcher mark =
+        MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
+    int from = mark.lookingAt() ? mark.end() : 0;
+    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "a catalog object needs cluster version %s: install a newer release"
+              .formatted(mark.group(1)));
+    }
+    return parse(stored, from, Descriptor.class);
+  }
+
+  public static <T> T parse(byte[] stored, int from, Class<T> kind) {
+    try {
+      return JSON.readValue(stored, from, stored.length - from, kind);
+    } catch (IOException e) {
+      throw new SqlError(
+          SqlState.DATA_CORRUPTED, "an object of the catalog is damaged: " + e.getMessage());
+    }
+  }
+}

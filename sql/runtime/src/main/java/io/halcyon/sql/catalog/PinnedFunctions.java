@@ -1,0 +1,168 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The users' functions whose results a table has stored, in indexes or generated columns, and all
+/// that these may call. They must stay as they are for as long as that is so
+/// (docs/internals/catalog-and-ddl.md#stored-expressions).
+///
+/// Texts are not bound for this: any function of a name that is called counts.
+///
+/// @param catalog of one database
+public record PinnedFunctions(CatalogSnapshot catalog) {
+  /// An index or a generated column.
+  ///
+  /// @param id of the index; of a column its negative
+  /// @param what it is, in words
+  private record Stored(int id, String what, List<String> texts) {}
+
+  private static List<Stored> stored(TableDescriptor table) {
+    List<Stored> all = new ArrayList<>();
+    if (table.partitionKey() != null) {
+      all.add(
+          new Stored(
+              table.id(),
+              "the partition key of table " + table.name(),
+              table.partitionKey().texts()));
+    }
+    for (IndexDescriptor index : table.indexes()) {
+      all.add(new Stored(index.id(), "index " + index.name(), index.texts()));
+    }
+    for (ColumnDescriptor column : table.columns()) {
+      String text = column.defaultText();
+      if (column.generated() == ColumnDescriptor.Generated.STORED && text != null) {
+        all.add(
+            new Stored(
+                -column.id(),
+                "column %s of table %s".formatted(column.name(), table.name()),
+                List.of(text)));
+      }
+    }
+    return Lists.filter(all, each -> !each.texts().isEmpty());
+  }
+
+  /// Returns those of a table.
+  public List<FunctionDescriptor> of(TableDescriptor table) {
+    return calledBy(stored(table).stream().flatMap(each -> each.texts().stream()).toList());
+  }
+
+  private List<FunctionDescriptor> calledBy(List<String> texts) {
+    if (texts.isEmpty()) {
+      return List.of();
+    }
+    Set<FunctionDescriptor> found = new LinkedHashSet<>();
+    for (FunctionDescriptor function : catalog.routines().calledIn(texts)) {
+      found.add(function);
+      found.addAll(catalog.routines().calledBy(function));
+    }
+    return List.copyOf(found);
+  }
+
+  /// Returns all that decides what those of a table return; equal in any catalog where they are the
+  /// same.
+  public Set<String> meaning(TableDescriptor table) {
+    return meaning(of(table));
+  }
+
+  private Set<String> meaning(List<FunctionDescriptor> functions) {
+    Set<String> meaning = new TreeSet<>();
+    for (FunctionDescriptor each : functions) {
+      meaning.add(
+          List.of(
+                  catalog.schemaName(each.schema()),
+                  catalog.routines().described(each),
+                  Lists.map(each.parameters(), given -> given.name() + "=" + given.defaultText()),
+                  fields(each),
+                  each.strict(),
+                  overloadsFor(each, functions),
+                  each.volatility(),
+                  new TreeMap<>(each.settings()),
+                  each.aggregate() == null ? each.body() : each.aggregate())
+              .toString());
+    }
+    return meaning;
+  }
+
+  /// Returns the ids of those of some functions whose bodies may mean one by a built-in name.
+  private List<Integer> overloadsFor(
+      FunctionDescriptor function, List<FunctionDescriptor> callers) {
+    return callers.stream()
+        .filter(caller -> catalog.routines().mayOverload(function, caller))
+        .map(FunctionDescriptor::id)
+        .sorted()
+        .toList();
+  }
+
+  /// Returns the fields of the composite types that a function has, or seems to name.
+  private Set<String> fields(FunctionDescriptor function) {
+    Set<String> fields = new TreeSet<>();
+    for (CompositeDescriptor type : catalog.ofKind(CompositeDescriptor.class)) {
+      if (function.has(type)
+          || Dependencies.names(function.body().toLowerCase(Locale.ROOT), type)
+          || Dependencies.names(function.body(), type)) {
+        fields.add(catalog.type(type.id()).fields().toString());
+      }
+    }
+    return fields;
+  }
+
+  /// Returns the functions whose meaning a difference may change by itself.
+  private Stream<? extends Descriptor> functionsChangedBy(Difference change) {
+    Descriptor old = change.old();
+    Descriptor now = change.now();
+    // Their owners decide where overloads count.
+    if (now instanceof RoleDescriptor is) {
+      RoleDescriptor was = change.oldRole();
+      return was.is(RoleDescriptor.Attribute.SUPERUSER) != is.is(RoleDescriptor.Attribute.SUPERUSER)
+          ? catalog.routines().all().stream()
+          : was.objectsDifferingIn(is).stream()
+              .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+              .filter(FunctionDescriptor.class::isInstance);
+    }
+    boolean anyMay =
+        change.latest() instanceof CompositeDescriptor
+            || old instanceof RoleDescriptor
+            || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
+    return anyMay
+        ? catalog.routines().all().stream()
+        : change.versions().filter(FunctionDescriptor.class::isInstance);
+  }
+
+  /// Returns in words what is stored here, and in another catalog too, where it would be computed
+  /// otherwise; null if there is nothing such.
+  public @Nullable String outdatedIn(CatalogSnapshot other) {
+    List<Descriptor> functions =
+        Difference.between(catalog, other).stream()
+            .<Descriptor>flatMap(this::functionsChangedBy)
+            .toList();
+    return outdatedIn(other, new Dependents(catalog).transitive(functions));
+  }
+
+  /// As {@link #outdatedIn(CatalogSnapshot)}, for the tables among some objects of this catalog.
+  public @Nullable String outdatedIn(CatalogSnapshot other, Collection<Descriptor> objects) {
+    PinnedFunctions theirs = new PinnedFunctions(other);
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor table
+          && other.find(table.id()) instanceof TableDescriptor same) {
+        Set<Integer> kept = Set.copyOf(Lists.map(stored(same), Stored::id));
+        for (Stored each : Lists.filter(stored(table), each -> kept.contains(each.id()))) {
+          if (!meaning(calledBy(each.texts()))
+              .equals(theirs.meaning(theirs.calledBy(each.texts())))) {
+            return each.what();
+          }
+        }
+      }
+    }
+    return null;
+  }
+}

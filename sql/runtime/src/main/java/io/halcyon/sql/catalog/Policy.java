@@ -1,0 +1,121 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.lexer.QuotedName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A policy of a table's row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
+///
+/// @param permissive whether it lets rows pass by itself, rather than has to agree with one that
+///   does
+/// @param roles ids of those whom it is for; that of `public` for all
+/// @param using which stored rows there are for them; null if it says nothing of that
+/// @param check which rows they may write; null for the same as `using`
+public record Policy(
+    int id,
+    String name,
+    Command command,
+    boolean permissive,
+    List<Integer> roles,
+    @Nullable Condition using,
+    @Nullable Condition check,
+    @Nullable String comment) {
+  /// A relation as a condition has found it.
+  ///
+  /// @param nextColumn of a table, at that time: the condition does not see columns that came later
+  public record Used(int id, int nextColumn) {}
+
+  /// A condition over the table's columns, which may have subqueries.
+  ///
+  /// @param names the relations that it reads, as {@linkplain Relation#written written}
+  public record Condition(String text, Map<String, Used> names) {
+    public Condition {
+      names = Map.copyOf(names);
+    }
+
+    /// Returns a view that selects it from its table, so that it can be bound, compared and shown
+    /// as one. No catalog has that.
+    public ViewDescriptor asView(TableDescriptor table, CatalogSnapshot catalog) {
+      List<String> own = List.of(catalog.schemaName(table.schema()), table.name());
+      Map<String, Relation.Found> found = new HashMap<>();
+      found.put(Relation.written(own), new Relation.Found(table.id(), Integer.MAX_VALUE));
+      names.forEach(
+          (name, used) -> found.put(name, new Relation.Found(used.id(), seen(used, catalog))));
+      return new ViewDescriptor(
+          table.id(),
+          table.schema(),
+          table.name(),
+          List.of(),
+          List.of(),
+          List.of(),
+          "SELECT FROM %s WHERE %s".formatted(QuotedName.joined(own), text),
+          found.values().stream().map(Relation.Found::id).distinct().toList(),
+          found,
+          Map.of(),
+          null,
+          null,
+          List.of(),
+          Map.of());
+    }
+
+    private static int seen(Used used, CatalogSnapshot catalog) {
+      return catalog.find(used.id()) instanceof TableDescriptor table
+          ? Lists.filter(table.columns(), each -> !each.hidden() && each.id() < used.nextColumn())
+              .size()
+          : used.nextColumn();
+    }
+
+    /// Returns whether it names a relation.
+    public boolean reads(int relation) {
+      return Lists.any(names.values(), used -> used.id() == relation);
+    }
+  }
+
+  public Policy {
+    roles = List.copyOf(roles);
+  }
+
+  /// Returns those that it has.
+  public List<Condition> conditions() {
+    return Stream.of(using, check).flatMap(Stream::ofNullable).toList();
+  }
+
+  /// Returns what messages call it.
+  public String described(TableDescriptor table) {
+    return "policy %s on table %s".formatted(name, table.name());
+  }
+
+  public Policy named(String newName, @Nullable String newComment) {
+    return new Policy(id, newName, command, permissive, roles, using, check, newComment);
+  }
+
+  public Policy with(
+      List<Integer> newRoles, @Nullable Condition newUsing, @Nullable Condition newCheck) {
+    return new Policy(id, name, command, permissive, newRoles, newUsing, newCheck, comment);
+  }
+
+  public Policy changing(UnaryOperator<Condition> change) {
+    return with(
+        roles,
+        using == null ? null : change.apply(using),
+        check == null ? null : change.apply(check));
+  }
+
+  /// Returns it with other ids for itself, its roles and the relations that it reads.
+  public Policy renumbered(IntUnaryOperator ids) {
+    List<Integer> others = Lists.map(roles, ids::applyAsInt);
+    return new Policy(ids.applyAsInt(id), name, command, permissive, others, using, check, comment)
+        .changing(old -> {
+          Map<String, Used> names = new HashMap<>(old.names());
+          names.replaceAll((_, used) -> new Used(ids.applyAsInt(used.id()), used.nextColumn()));
+          return new Condition(old.text(), names);
+        });
+  }
+}

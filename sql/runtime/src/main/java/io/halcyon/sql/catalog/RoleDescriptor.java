@@ -1,0 +1,417 @@
+package io.halcyon.sql.catalog;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A role: a user, a group, or both. What it owns and may do lies with it, by the id of the object;
+/// ids are never given twice, so that what is left of a dropped object means nothing.
+///
+/// @param password how a password is checked (`sql.role.ScramVerifier`); null if there is none
+/// @param connections how many sessions it may have at each router; {@link #UNLIMITED} for any
+/// @param requests how many it may make in a second at each router; 0 for any
+/// @param memberOf ids of roles whose rights it has
+/// @param privileges on objects that it does not own
+/// @param validUntil when its password stops working, as a `timestamptz`; null for never
+/// @param owns objects; those that nobody owns are the first role's
+/// @param keys rights on the keys of the key-value interface, by what the keys begin with, in
+///   hexadecimal digits
+/// @param defaults privileges that it gets on objects that others make from now on
+/// @param settings that its sessions begin with, in any database
+/// @param forgone privileges that have been revoked from it on objects that it owns
+/// @param entries privileges that are not {@linkplain AclEntry#plain plain}
+public record RoleDescriptor(
+    int id,
+    String name,
+    Set<Attribute> attributes,
+    @Nullable String password,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long validUntil,
+    int connections,
+    int requests,
+    Set<Integer> memberOf,
+    Map<Integer, Set<Privilege>> privileges,
+    Set<Integer> owns,
+    Map<String, Set<KeyRight>> keys,
+    Set<DefaultPrivilege> defaults,
+    Map<String, String> settings,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<Privilege>> forgone,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<AclEntry>> entries,
+    @Nullable String comment)
+    implements Descriptor {
+  public static final int UNLIMITED = -1;
+  private static final int KEY_VALUE_ID = 11;
+  private static final Map<String, Set<KeyRight>> ALL_KEYS =
+      Map.of("", EnumSet.allOf(KeyRight.class));
+
+  /// Everybody.
+  public static final RoleDescriptor PUBLIC =
+      new RoleDescriptor(
+          9,
+          "public",
+          Set.of(),
+          null,
+          null,
+          UNLIMITED,
+          0,
+          Set.of(),
+          Map.of(SchemaDescriptor.PUBLIC.id(), Set.of(Privilege.USAGE)),
+          Set.of(),
+          Map.of(),
+          Set.of(),
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          null);
+
+  /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
+  public static final RoleDescriptor FIRST =
+      new RoleDescriptor(
+          10,
+          "halcyon",
+          Set.of(Attribute.SUPERUSER, Attribute.LOGIN, Attribute.CREATE_ROLE),
+          null,
+          null,
+          UNLIMITED,
+          0,
+          Set.of(),
+          Map.of(),
+          Set.of(),
+          Map.of(),
+          Set.of(),
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          null);
+
+  /// Whose members may read and write all keys of the key-value interface.
+  public static final RoleDescriptor KEY_VALUE =
+      new RoleDescriptor(
+          KEY_VALUE_ID,
+          "halcyon_kv",
+          Set.of(),
+          null,
+          null,
+          UNLIMITED,
+          0,
+          Set.of(),
+          Map.of(),
+          Set.of(),
+          ALL_KEYS,
+          Set.of(),
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          null);
+
+  /// What a role may do by itself; not passed on to members.
+  public enum Attribute {
+    SUPERUSER,
+    LOGIN,
+    CREATE_ROLE,
+    CREATE_DATABASE,
+    BYPASS_ROW_SECURITY,
+    /// It has the rights of the roles that it is a member of only after `SET ROLE`.
+    NO_INHERIT
+  }
+
+  /// What a role may do with an object, in PostgreSQL's order.
+  public enum Privilege {
+    INSERT('a'),
+    SELECT('r'),
+    UPDATE('w'),
+    DELETE('d'),
+    TRUNCATE('D'),
+    REFERENCES('x'),
+    TRIGGER('t'),
+    /// Everybody has it on a function that is not {@linkplain FunctionDescriptor#restricted
+    /// restricted}.
+    EXECUTE('X'),
+    USAGE('U'),
+    CREATE('C'),
+    TEMPORARY('T'),
+    CONNECT('c');
+
+    /// As `aclitem` has it.
+    public final char letter;
+
+    Privilege(char letter) {
+      this.letter = letter;
+    }
+
+    /// @param word in capitals
+    public boolean isCalled(String word) {
+      return name().equals(word) || (this == TEMPORARY && word.equals("TEMP"));
+    }
+  }
+
+  /// What a role may do with keys.
+  public enum KeyRight {
+    READ,
+    WRITE
+  }
+
+  public RoleDescriptor {
+    attributes = Set.copyOf(attributes);
+    memberOf = Set.copyOf(memberOf);
+    privileges = IdMap.copyOf(privileges);
+    owns = IdSet.copyOf(owns);
+    // Roles that were stored before there were such rights have none.
+    keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
+    defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
+    settings = settings == null ? Map.of() : Map.copyOf(settings);
+    forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
+    entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
+  }
+
+  /// Returns whether it is there without being made, and stays.
+  public boolean isBuiltIn() {
+    return id < CatalogSnapshot.FIRST_USER_ID;
+  }
+
+  public boolean is(Attribute attribute) {
+    return attributes.contains(attribute);
+  }
+
+  public RoleDescriptor named(String newName) {
+    Draft draft = new Draft(this);
+    draft.name = newName;
+    return draft.done();
+  }
+
+  public RoleDescriptor with(Set<Attribute> others, @Nullable String verifier) {
+    Draft draft = new Draft(this);
+    draft.attributes = others;
+    draft.password = verifier;
+    return draft.done();
+  }
+
+  public RoleDescriptor expiring(@Nullable Long at) {
+    Draft draft = new Draft(this);
+    draft.validUntil = at;
+    return draft.done();
+  }
+
+  /// Returns what its password is checked with at a time; null if it has none then.
+  public @Nullable String passwordAt(long epochMillis) {
+    return validUntil != null && validUntil < Calendar.ofUnixMillis(epochMillis) ? null : password;
+  }
+
+  public RoleDescriptor limited(int connectionsMax, int requestsMax) {
+    Draft draft = new Draft(this);
+    draft.connections = connectionsMax;
+    draft.requests = requestsMax;
+    return draft.done();
+  }
+
+  public RoleDescriptor memberOf(Set<Integer> roles) {
+    Draft draft = new Draft(this);
+    draft.memberOf = roles;
+    return draft.done();
+  }
+
+  public RoleDescriptor owning(Set<Integer> objects) {
+    return ownerOf(IdSet.copyOf(owns).with(objects, true));
+  }
+
+  public RoleDescriptor disowning(Set<Integer> objects) {
+    return ownerOf(IdSet.copyOf(owns).with(objects, false));
+  }
+
+  private RoleDescriptor ownerOf(Set<Integer> objects) {
+    Draft draft = new Draft(this);
+    draft.owns = objects;
+    return draft.done();
+  }
+
+  /// Returns it with other privileges on an object.
+  public RoleDescriptor with(int object, Set<Privilege> allowed) {
+    Draft draft = new Draft(this);
+    draft.privileges = replacing(privileges, object, allowed);
+    return draft.done();
+  }
+
+  /// Returns what it may not do with an object though it owns it.
+  public Set<Privilege> forgoneOn(int object) {
+    return forgone.getOrDefault(object, Set.of());
+  }
+
+  /// Returns it with all privileges on an object of its own but some.
+  public RoleDescriptor forgoing(int object, Set<Privilege> revoked) {
+    Draft draft = new Draft(this);
+    draft.forgone = replacing(forgone, object, revoked);
+    return draft.done();
+  }
+
+  /// Returns whether it has a privilege itself, by owning an object or by a grant.
+  public boolean has(Privilege privilege, int object) {
+    return (owns.contains(object) && !forgoneOn(object).contains(privilege))
+        || privileges.getOrDefault(object, Set.of()).contains(privilege)
+        || Lists.any(entriesOn(object), each -> each.covers(privilege, AclEntry.WHOLE));
+  }
+
+  public Set<AclEntry> entriesOn(int object) {
+    return entries.getOrDefault(object, Set.of());
+  }
+
+  public RoleDescriptor withEntries(int object, Set<AclEntry> others) {
+    Draft draft = new Draft(this);
+    draft.entries = replacing(entries, object, others);
+    return draft.done();
+  }
+
+  private static <T> Map<Integer, Set<T>> replacing(
+      Map<Integer, Set<T>> sets, int object, Set<T> values) {
+    return IdMap.copyOf(sets).with(object, values.isEmpty() ? null : Set.copyOf(values));
+  }
+
+  public Grant grantOn(int object) {
+    return new Grant(
+        id,
+        object,
+        owns.contains(object),
+        privileges.getOrDefault(object, Set.of()),
+        forgoneOn(object),
+        entriesOn(object));
+  }
+
+  public RoleDescriptor with(Grant grant) {
+    return ownerOf(IdSet.copyOf(owns).with(List.of(grant.object()), grant.owns()))
+        .with(grant.object(), grant.privileges())
+        .forgoing(grant.object(), grant.forgone())
+        .withEntries(grant.object(), grant.entries());
+  }
+
+  /// Returns it with the ownership and object privileges of another version of itself.
+  public RoleDescriptor withObjectsOf(RoleDescriptor other) {
+    Draft draft = new Draft(this);
+    draft.privileges = other.privileges;
+    draft.owns = other.owns;
+    draft.forgone = other.forgone;
+    draft.entries = other.entries;
+    return draft.done();
+  }
+
+  /// Returns the objects on which another version of it has another {@link Grant}.
+  public List<Integer> objectsDifferingIn(RoleDescriptor other) {
+    Set<Integer> ids = new TreeSet<>(IdSet.copyOf(owns).diff(IdSet.copyOf(other.owns)));
+    ids.addAll(IdMap.copyOf(privileges).diff(IdMap.copyOf(other.privileges)));
+    ids.addAll(IdMap.copyOf(forgone).diff(IdMap.copyOf(other.forgone)));
+    ids.addAll(IdMap.copyOf(entries).diff(IdMap.copyOf(other.entries)));
+    return ids.stream().filter(object -> !grantOn(object).equals(other.grantOn(object))).toList();
+  }
+
+  /// Returns it with other rights on the keys that begin alike.
+  public RoleDescriptor withKeys(String prefix, Set<KeyRight> allowed) {
+    Draft draft = new Draft(this);
+    draft.keys = new HashMap<>(keys);
+    draft.keys.compute(prefix, (_, _) -> allowed.isEmpty() ? null : Set.copyOf(allowed));
+    return draft.done();
+  }
+
+  public RoleDescriptor withDefaults(Set<DefaultPrivilege> others) {
+    Draft draft = new Draft(this);
+    draft.defaults = others;
+    return draft.done();
+  }
+
+  public RoleDescriptor withSettings(Map<String, String> others) {
+    Draft draft = new Draft(this);
+    draft.settings = others;
+    return draft.done();
+  }
+
+  /// Returns it without what it owns, and without its privileges on objects.
+  public RoleDescriptor withoutObjects() {
+    Draft draft = new Draft(this);
+    draft.privileges = Map.of();
+    draft.owns = Set.of();
+    draft.forgone = Map.of();
+    draft.entries = Map.of();
+    return draft.done();
+  }
+
+  /// Returns it without the privileges that it has been granted on keys, and on what is seen in a
+  /// database.
+  public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
+    Draft draft = new Draft(this);
+    draft.privileges = new HashMap<>(privileges);
+    draft.privileges.keySet().removeIf(object -> database.find(object) != null);
+    draft.keys = Map.of();
+    draft.defaults = new HashSet<>(defaults);
+    draft.defaults.removeIf(each -> each.holdsIn(database));
+    return draft.done();
+  }
+
+  /// Hides how the password is checked.
+  @Override
+  public String toString() {
+    return "role " + name;
+  }
+
+  /// A changed copy in the making: the one place that carries the fields over.
+  private static final class Draft {
+    private final int id;
+    private String name;
+    private Set<Attribute> attributes;
+    private @Nullable String password;
+    private @Nullable Long validUntil;
+    private int connections;
+    private int requests;
+    private Set<Integer> memberOf;
+    private Map<Integer, Set<Privilege>> privileges;
+    private Set<Integer> owns;
+    private Map<String, Set<KeyRight>> keys;
+    private Set<DefaultPrivilege> defaults;
+    private Map<String, String> settings;
+    private Map<Integer, Set<Privilege>> forgone;
+    private Map<Integer, Set<AclEntry>> entries;
+    private @Nullable String comment;
+
+    Draft(RoleDescriptor from) {
+      id = from.id;
+      name = from.name;
+      attributes = from.attributes;
+      password = from.password;
+      validUntil = from.validUntil;
+      connections = from.connections;
+      requests = from.requests;
+      memberOf = from.memberOf;
+      privileges = from.privileges;
+      owns = from.owns;
+      keys = from.keys;
+      defaults = from.defaults;
+      settings = from.settings;
+      forgone = from.forgone;
+      entries = from.entries;
+      comment = from.comment;
+    }
+
+    RoleDescriptor done() {
+      return new RoleDescriptor(
+          id,
+          name,
+          attributes,
+          password,
+          validUntil,
+          connections,
+          requests,
+          memberOf,
+          privileges,
+          owns,
+          keys,
+          defaults,
+          settings,
+          forgone,
+          entries,
+          comment);
+    }
+  }
+}

@@ -1,0 +1,315 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The users' functions in one version of the catalog. Thread-safe.
+public final class Routines {
+  private final CatalogSnapshot catalog;
+  private final Map<String, List<FunctionDescriptor>> byName = new ConcurrentHashMap<>();
+
+  private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
+  private final Map<String, List<Integer>> inConditions = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> inPartitions = new ConcurrentHashMap<>();
+
+  Routines(CatalogSnapshot catalog) {
+    this.catalog = catalog;
+  }
+
+  public boolean isEmpty() {
+    return !catalog.hasFunctions();
+  }
+
+  /// Returns all of them, by id.
+  public List<FunctionDescriptor> all() {
+    return catalog.ofKind(FunctionDescriptor.class);
+  }
+
+  /// Returns those of a name in a schema.
+  public List<FunctionDescriptor> named(int schema, String name) {
+    return CatalogSnapshot.only(
+        FunctionDescriptor.class, catalog.holders(new ObjectName(-schema, name)));
+  }
+
+  /// Returns those of a name in any schema.
+  public List<FunctionDescriptor> named(String name) {
+    return byName.computeIfAbsent(
+        name, _ -> Lists.filter(namedIn(List.of(name)), each -> each.name().equals(name)));
+  }
+
+  /// Returns those that stored texts seem to call.
+  public List<FunctionDescriptor> calledIn(List<String> texts) {
+    return Lists.filter(
+        namedIn(texts), each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog)));
+  }
+
+  private List<FunctionDescriptor> namedIn(List<String> texts) {
+    return CatalogSnapshot.only(
+        FunctionDescriptor.class,
+        catalog.visibleDatabases().stream()
+            .flatMap(database -> catalog.namedIn(texts, database).stream())
+            .toList());
+  }
+
+  /// Returns the one of a name that takes arguments of some types; null if there is none.
+  public @Nullable FunctionDescriptor find(int schema, String name, List<Integer> types) {
+    return named(schema, name).stream()
+        .filter(each -> each.argumentTypes().equals(types))
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Returns the one of an id.
+  ///
+  /// @throws SqlError 42883 if there is none
+  public Routine of(int id) {
+    Descriptor found = BuiltInTriggers.has(id) ? BuiltInTriggers.of(id) : catalog.find(id);
+    if (!(found instanceof FunctionDescriptor function)) {
+      throw new SqlError(
+          SqlState.UNDEFINED_FUNCTION, "function with OID %d does not exist".formatted(id));
+    }
+    return resolved.computeIfAbsent(id, _ -> resolve(function));
+  }
+
+  /// Returns whether a call of one of some may change tables.
+  public boolean mayWrite(Collection<Integer> ids) {
+    return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
+  }
+
+  /// Returns whether a user's function counts where the body of another has the bare name of a
+  /// built-in one. It must be of the same owner or of a superuser: the body may run for a policy or
+  /// with its owner's rights, along a search path that its caller has chosen.
+  boolean mayOverload(FunctionDescriptor overload, FunctionDescriptor caller) {
+    RoleDescriptor owner = catalog.owner(overload.id());
+    return overload.overloads()
+        && (owner.is(RoleDescriptor.Attribute.SUPERUSER)
+            || owner.id() == catalog.owner(caller.id()).id());
+  }
+
+  /// Returns whether one may call `currval` or the like, directly or not.
+  public boolean readsSequences(int id) {
+    return callsAny(id, VolatileCalls.SEQUENCE_READERS);
+  }
+
+  /// Returns whether one may do so, or call `nextval`.
+  public boolean usesSequences(int id) {
+    return readsSequences(id) || callsAny(id, Set.of("nextval"));
+  }
+
+  private boolean callsAny(int id, Set<String> names) {
+    FunctionDescriptor function = of(id).descriptor();
+    return Stream.concat(Stream.of(function), calledBy(function).stream())
+        .anyMatch(each -> each.calls().stream().anyMatch(names::contains));
+  }
+
+  /// Returns the ids of those that a table's triggers may call between the changes of its rows:
+  /// before each row, or in a `WHEN`.
+  public List<Integer> betweenRows(TableDescriptor table) {
+    return table.partitioned()
+        ? inPartitions.computeIfAbsent(
+            table.id(),
+            _ ->
+                catalog.partitions().withTriggers(table).stream()
+                    .flatMap(each -> ofRowTriggers(each).stream())
+                    .distinct()
+                    .toList())
+        : ofRowTriggers(table);
+  }
+
+  private List<Integer> ofRowTriggers(TableDescriptor table) {
+    List<Integer> ids = new ArrayList<>();
+    for (TriggerDescriptor trigger : Lists.filter(table.triggers(), TriggerDescriptor::eachRow)) {
+      if (trigger.before()) {
+        ids.add(trigger.function());
+      }
+      String condition = trigger.condition();
+      if (condition != null) {
+        ids.addAll(
+            inConditions.computeIfAbsent(
+                condition, text -> Lists.map(calledIn(List.of(text)), FunctionDescriptor::id)));
+      }
+    }
+    return ids;
+  }
+
+  /// Returns how messages name one: `add(integer,integer)`.
+  public String described(FunctionDescriptor function) {
+    return function.argumentTypes().stream()
+        .map(type ->
+            catalog.find(type) instanceof DomainDescriptor domain
+                ? domain.name()
+                : catalog.type(type).toString())
+        .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
+  }
+
+  /// Returns the type that one is declared to return.
+  public SqlType resultOf(FunctionDescriptor function) {
+    SqlType rows = RowTypes.of(catalog.find(function.rowsOf()), catalog);
+    return rows == null ? catalog.type(function.result()) : rows;
+  }
+
+  private Routine resolve(FunctionDescriptor function) {
+    List<OutputColumn> parameters = new ArrayList<>();
+    List<OutputColumn> inputs = new ArrayList<>();
+    List<OutputColumn> outputs = new ArrayList<>();
+    List<String> defaults = new ArrayList<>();
+    SqlType variadic = null;
+    for (FunctionDescriptor.Parameter each : function.parameters()) {
+      OutputColumn column = column(each.name(), each.type());
+      parameters.add(column);
+      // A CALL has something in the place of each.
+      if (each.mode().takes() || function.procedure()) {
+        inputs.add(column);
+      }
+      if (each.mode().gives()) {
+        outputs.add(
+            each.name().isEmpty() ? column("column" + (outputs.size() + 1), each.type()) : column);
+      }
+      if (each.defaultText() != null) {
+        defaults.add(each.defaultText());
+      }
+      variadic =
+          each.mode() == FunctionDescriptor.Mode.VARIADIC ? elementOf(column.type()) : variadic;
+    }
+    if (catalog.find(function.rowsOf()) instanceof Relation relation) {
+      catalog.described(relation).columns().stream()
+          .filter(column -> !column.hidden())
+          .forEach(column ->
+              outputs.add(new OutputColumn(column.name(), column.type(), column.modifier())));
+    }
+    SqlType result = resultOf(function);
+    if (outputs.isEmpty()) {
+      outputs.addAll(OutputColumn.fieldsOf(result));
+    }
+    List<OutputColumn> results =
+        outputs.isEmpty() ? List.of(column(function.name(), function.result())) : outputs;
+    Function signature =
+        new Function(
+            function.id(),
+            function.name(),
+            function.procedure()
+                ? Function.Kind.PROCEDURE
+                : function.aggregate() == null ? Function.Kind.FUNCTION : Function.Kind.AGGREGATE,
+            Function.OF_USERS,
+            variadic,
+            function.strict(),
+            function.returnsSet(),
+            function.volatility(),
+            result.isComposite()
+                ? result
+                : results.size() == 1 ? plain(results.getFirst()) : Types.RECORD,
+            Lists.map(inputs, Routines::plain),
+            Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
+            Lists.map(inputs, OutputColumn::name),
+            defaults,
+            0,
+            steps(function.aggregate()));
+    return new Routine(
+        function,
+        signature,
+        List.copyOf(parameters),
+        List.copyOf(results),
+        results.size() > 1 || (result.isComposite() && !function.givesParameters()),
+        reach(function),
+        function.definer() ? catalog.owner(function.id()).name() : null);
+  }
+
+  private Function.@Nullable Steps steps(@Nullable AggregateDefinition aggregate) {
+    return aggregate == null
+        ? null
+        : new Function.Steps(
+            signature(aggregate.transition()),
+            aggregate.finish() == 0 ? null : signature(aggregate.finish()),
+            catalog.type(aggregate.stateType()).declaredAs(null),
+            aggregate.initial());
+  }
+
+  /// Does not go through the cache, which is being updated.
+  private Function signature(int id) {
+    return catalog.find(id) instanceof FunctionDescriptor own
+        ? resolve(own).signature()
+        : Objects.requireNonNull(Functions.find(id));
+  }
+
+  private Collection<String> namesCalledBy(FunctionDescriptor function) {
+    return function.aggregate() == null
+        ? function.calls()
+        : function.supportFunctions().stream()
+            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+            .map(Descriptor::name)
+            .toList();
+  }
+
+  /// Returns what each of the arguments is that a `VARIADIC` parameter gathers; null if it cannot
+  /// be one.
+  public static @Nullable SqlType elementOf(SqlType parameter) {
+    if (parameter.equals(Types.ANYARRAY)) {
+      return Types.ANYELEMENT;
+    }
+    if (parameter.equals(Types.ANYCOMPATIBLEARRAY)) {
+      return Types.ANYCOMPATIBLE;
+    }
+    return parameter.isArray() ? Types.elementOf(parameter) : null;
+  }
+
+  private OutputColumn column(String name, int oid) {
+    SqlType type = catalog.type(oid);
+    Domain domain = type.domain();
+    return new OutputColumn(name, type, domain == null ? -1 : domain.modifier());
+  }
+
+  /// What is of a domain is checked when it is called.
+  private static SqlType plain(OutputColumn column) {
+    return column.type().declaredAs(null);
+  }
+
+  /// Returns all that a body may call, directly or not: any of a name that it has may be meant.
+  List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
+    List<FunctionDescriptor> found = new ArrayList<>();
+    Set<String> seen = new HashSet<>(namesCalledBy(function));
+    Deque<String> left = new ArrayDeque<>(seen);
+    for (String name = left.poll(); name != null; name = left.poll()) {
+      for (FunctionDescriptor called : named(name)) {
+        found.add(called);
+        namesCalledBy(called).stream().filter(seen::add).forEach(left::add);
+      }
+    }
+    return found;
+  }
+
+  private Reach reach(FunctionDescriptor function) {
+    if (function.aggregate() != null) {
+      return function.supportFunctions().stream()
+          .map(id -> catalog.find(id) instanceof FunctionDescriptor step ? reach(step) : Reach.NONE)
+          .reduce(Reach.NONE, Reach::max);
+    }
+    Reach reach =
+        calledBy(function).stream()
+            .map(FunctionDescriptor::reach)
+            .reduce(function.reach(), Reach::max);
+    return function.volatility() == Function.Volatility.VOLATILE ? reach : reach.min(Reach.READS);
+  }
+}

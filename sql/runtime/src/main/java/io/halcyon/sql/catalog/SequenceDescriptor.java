@@ -1,0 +1,165 @@
+package io.halcyon.sql.catalog;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A sequence. Its position is stored apart, under a key of its own.
+///
+/// @param type OID of its values' type
+/// @param cache how many values a router takes at once
+/// @param position number of the key of its position: another one, and it begins anew; 0 for the
+///   sequence's id
+/// @param from the first value at that position; null for the start value
+/// @param ownerTable the table that it is dropped with; 0 for none
+/// @param ownerColumn the column likewise
+public record SequenceDescriptor(
+    int id,
+    int schema,
+    String name,
+    int type,
+    long start,
+    long increment,
+    long min,
+    long max,
+    long cache,
+    boolean cycle,
+    int ownerTable,
+    int ownerColumn,
+    @Nullable String comment,
+    int position,
+    @Nullable Long from)
+    implements Descriptor, Relation {
+  /// What values a sequence gives.
+  ///
+  /// @param type OID of their type
+  /// @param cache how many a router takes at once
+  public record Values(
+      int type, long start, long increment, long min, long max, long cache, boolean cycle) {}
+
+  public SequenceDescriptor {
+    if (increment == 0 || cache < 1 || min > max || start < min || start > max) {
+      throw new IllegalArgumentException("bounds of sequence " + name);
+    }
+  }
+
+  /// Returns a new sequence, which nothing owns.
+  public static SequenceDescriptor of(int id, int schema, String name, Values values) {
+    return new SequenceDescriptor(
+        id,
+        schema,
+        name,
+        values.type(),
+        values.start(),
+        values.increment(),
+        values.min(),
+        values.max(),
+        values.cache(),
+        values.cycle(),
+        0,
+        0,
+        null,
+        id,
+        null);
+  }
+
+  /// Returns what values it gives.
+  @JsonIgnore
+  public Values values() {
+    return new Values(type, start, increment, min, max, cache, cycle);
+  }
+
+  /// Returns the number of the key of its position.
+  @JsonIgnore
+  public int positionKey() {
+    return position == 0 ? id : position;
+  }
+
+  /// Returns the value that it gives first.
+  @JsonIgnore
+  public long first() {
+    return from == null ? start : from;
+  }
+
+  /// Returns it giving other values.
+  public SequenceDescriptor giving(Values other) {
+    return new SequenceDescriptor(
+        id,
+        schema,
+        name,
+        other.type(),
+        other.start(),
+        other.increment(),
+        other.min(),
+        other.max(),
+        other.cache(),
+        other.cycle(),
+        ownerTable,
+        ownerColumn,
+        comment,
+        position,
+        from);
+  }
+
+  /// Returns it beginning anew.
+  ///
+  /// @param newPosition number of a key that is not used
+  public SequenceDescriptor restarted(int newPosition, @Nullable Long first) {
+    return with(name, schema, comment, new Place(ownerTable, ownerColumn, newPosition, first));
+  }
+
+  /// Returns the same sequence as the property of a column.
+  public SequenceDescriptor ownedBy(int table, int column) {
+    return with(name, schema, comment, new Place(table, column, position, from));
+  }
+
+  /// Returns it under another name.
+  public SequenceDescriptor named(int newSchema, String newName) {
+    return with(newName, newSchema, comment, new Place(ownerTable, ownerColumn, position, from));
+  }
+
+  /// Returns it with a comment.
+  public SequenceDescriptor commented(@Nullable String text) {
+    return with(name, schema, text, new Place(ownerTable, ownerColumn, position, from));
+  }
+
+  /// Whose it is, and where it stands.
+  private record Place(int table, int column, int position, @Nullable Long from) {}
+
+  private SequenceDescriptor with(
+      String newName, int newSchema, @Nullable String newComment, Place place) {
+    return new SequenceDescriptor(
+        id,
+        newSchema,
+        newName,
+        type,
+        start,
+        increment,
+        min,
+        max,
+        cache,
+        cycle,
+        place.table(),
+        place.column(),
+        newComment,
+        place.position(),
+        place.from());
+  }
+
+  /// Returns it as the binder sees it.
+  RelationDescriptor relation(CatalogSnapshot catalog) {
+    return new RelationDescriptor(
+        id,
+        catalog.version(),
+        catalog.schemaName(schema),
+        name,
+        List.of(
+            new RelationDescriptor.Column("last_value", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("log_cnt", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("is_called", Types.BOOL, -1, true, false)),
+        RelationDescriptor.Kind.SEQUENCE,
+        null);
+  }
+}

@@ -1,0 +1,476 @@
+package io.halcyon.sql.catalog;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A table.
+///
+/// @param storage the number of the keys of its rows and entries
+/// @param version grows with each change of it
+/// @param columns in the order of `SELECT *`
+/// @param indexes the primary one first
+/// @param foreignKeys those by which it refers to others
+/// @param nextColumn id of the next column
+/// @param nextIndex number of the next index
+/// @param materialized null unless it is a materialized view, which is stored like a table
+/// @param triggers in the order of their names, in which they fire
+/// @param partitionKey null unless it is partitioned; its own storage then stays empty
+/// @param partition null unless it is a partition
+public record TableDescriptor(
+    int id,
+    int storage,
+    long version,
+    int schema,
+    String name,
+    List<ColumnDescriptor> columns,
+    List<IndexDescriptor> indexes,
+    List<CheckDescriptor> checks,
+    List<ForeignKeyDescriptor> foreignKeys,
+    int nextColumn,
+    int nextIndex,
+    @Nullable String comment,
+    @Nullable Materialized materialized,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.Unsaid.class)
+        RowSecurity security,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PartitionKey partitionKey,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Partition partition)
+    implements Descriptor, Relation {
+  public TableDescriptor {
+    // System columns stay last, so that the others usually have the same ordinals in partitions.
+    columns =
+        partitionKey == null
+            ? List.copyOf(columns)
+            : columns.stream().sorted(Comparator.comparing(column -> column.id() < 0)).toList();
+    indexes = List.copyOf(indexes);
+    checks = List.copyOf(checks);
+    foreignKeys = List.copyOf(foreignKeys);
+    security = Objects.requireNonNullElse(security, RowSecurity.NONE);
+    constraintComments =
+        constraintComments == null || constraintComments.isEmpty()
+            ? Map.of()
+            : ofThose(constraintComments, constraints(indexes, checks, foreignKeys).values());
+    triggers =
+        triggers == null
+            ? List.of()
+            : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
+    if (partition != null) {
+      Set<Integer> parts = new HashSet<>(Lists.map(indexes, IndexDescriptor::id));
+      checks.forEach(check -> parts.add(check.id()));
+      foreignKeys.forEach(key -> parts.add(key.id()));
+      triggers.forEach(trigger -> parts.add(trigger.id()));
+      partition = partition.retaining(parts);
+    }
+  }
+
+  /// A table without any index or constraint.
+  ///
+  /// @param id also of its keys
+  public TableDescriptor(int id, int schema, String name, List<ColumnDescriptor> columns) {
+    this(
+        id,
+        id,
+        1,
+        schema,
+        name,
+        columns,
+        List.of(),
+        List.of(),
+        List.of(),
+        columns.size() + 1,
+        IndexDescriptor.PRIMARY + 1,
+        null,
+        null,
+        List.of(),
+        RowSecurity.NONE,
+        Map.of(),
+        null,
+        null);
+  }
+
+  private static Map<Integer, String> ofThose(
+      Map<Integer, String> comments, Collection<Integer> ids) {
+    Map<Integer, String> kept = new TreeMap<>(comments);
+    kept.keySet().retainAll(ids);
+    return Collections.unmodifiableMap(kept);
+  }
+
+  /// Returns the ids of constraints by their names; for a key that of its index.
+  private static Map<String, Integer> constraints(
+      List<IndexDescriptor> indexes,
+      List<CheckDescriptor> checks,
+      List<ForeignKeyDescriptor> foreignKeys) {
+    Map<String, Integer> ids = new HashMap<>();
+    Lists.filter(indexes, IndexDescriptor::constraint)
+        .forEach(each -> ids.put(each.name(), each.id()));
+    checks.forEach(each -> ids.put(each.name(), each.id()));
+    foreignKeys.forEach(each -> ids.put(each.name(), each.id()));
+    return ids;
+  }
+
+  /// Returns the id of a key's index, a check or a foreign key; null if there is none of that name.
+  public @Nullable Integer constraint(String named) {
+    return constraints(indexes, checks, foreignKeys).get(named);
+  }
+
+  /// Returns it with another comment on a {@link #constraint}.
+  public TableDescriptor commenting(int constraint, @Nullable String text) {
+    Draft draft = new Draft(this);
+    draft.constraintComments = new HashMap<>(constraintComments);
+    draft.constraintComments.compute(constraint, (_, _) -> text);
+    return draft.done();
+  }
+
+  @Override
+  @JsonIgnore
+  public @Nullable String query() {
+    return materialized == null ? null : materialized.query();
+  }
+
+  @Override
+  @JsonIgnore
+  public List<Integer> uses() {
+    return materialized == null ? List.of() : materialized.uses();
+  }
+
+  @Override
+  @JsonIgnore
+  public Map<String, Relation.Found> names() {
+    return materialized == null ? Map.of() : materialized.names();
+  }
+
+  /// Returns whether it is a session's own, and stored there.
+  @JsonIgnore
+  public boolean temporary() {
+    return storage < 0;
+  }
+
+  @JsonIgnore
+  public IndexDescriptor primary() {
+    return indexes.getFirst();
+  }
+
+  /// Returns whether the primary index is a primary key that somebody has declared.
+  @JsonIgnore
+  public boolean hasPrimaryKey() {
+    return primary().constraint();
+  }
+
+  /// Returns a column by its name; null if there is none that may be named.
+  public @Nullable ColumnDescriptor column(String wanted) {
+    for (ColumnDescriptor column : columns) {
+      if (column.name().equals(wanted) && !column.hidden()) {
+        return column;
+      }
+    }
+    return null;
+  }
+
+  /// Returns where a column is among {@link #columns}.
+  ///
+  /// @throws IllegalArgumentException if there is none of that id
+  public int ordinal(int columnId) {
+    for (int i = 0; i < columns.size(); i++) {
+      if (columns.get(i).id() == columnId) {
+        return i;
+      }
+    }
+    throw new IllegalArgumentException("no column " + columnId + " in table " + name);
+  }
+
+  public ColumnDescriptor columnById(int columnId) {
+    return columns.get(ordinal(columnId));
+  }
+
+  /// Returns an index by its name; null if there is none.
+  public @Nullable IndexDescriptor index(String wanted) {
+    return indexes.stream().filter(index -> index.name().equals(wanted)).findFirst().orElse(null);
+  }
+
+  /// Returns an index by its number; null if there is none.
+  public @Nullable IndexDescriptor indexNumbered(int number) {
+    return indexes.stream().filter(index -> index.number() == number).findFirst().orElse(null);
+  }
+
+  /// Returns the table as the binder sees it.
+  ///
+  /// @param schemaName of its schema
+  public RelationDescriptor relation(String schemaName) {
+    List<RelationDescriptor.Column> seen = new ArrayList<>();
+    for (ColumnDescriptor column : columns) {
+      seen.add(
+          new RelationDescriptor.Column(
+              column.name(),
+              column.sqlType(),
+              column.modifier(),
+              column.notNull(),
+              column.hidden()));
+    }
+    List<Integer> key =
+        hasPrimaryKey() && primary().isPublic()
+            ? primary().columns().stream().map(this::ordinal).toList()
+            : List.of();
+    RelationDescriptor.Kind kind =
+        materialized == null
+            ? RelationDescriptor.Kind.TABLE
+            : materialized.populated()
+                ? RelationDescriptor.Kind.MATERIALIZED
+                : RelationDescriptor.Kind.UNPOPULATED;
+    return new RelationDescriptor(id, version, schemaName, name, seen, key, kind, null);
+  }
+
+  /// Returns the table with the types themselves where they are not built in.
+  public TableDescriptor resolved(IntFunction<@Nullable SqlType> types) {
+    boolean own = Lists.any(columns, ColumnDescriptor::hasOwnType);
+    return own
+        ? withColumns(columns.stream().map(column -> column.resolved(types)).toList(), nextColumn)
+        : this;
+  }
+
+  public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int next) {
+    Draft draft = new Draft(this);
+    draft.columns = newColumns;
+    draft.nextColumn = next;
+    return draft.done();
+  }
+
+  /// Returns the table with one column changed.
+  public TableDescriptor changing(int columnId, UnaryOperator<ColumnDescriptor> change) {
+    List<ColumnDescriptor> changed = new ArrayList<>(columns);
+    int at = ordinal(columnId);
+    changed.set(at, change.apply(changed.get(at)));
+    return withColumns(changed, nextColumn);
+  }
+
+  public TableDescriptor withIndexes(List<IndexDescriptor> newIndexes, int next) {
+    Draft draft = new Draft(this);
+    draft.indexes = newIndexes;
+    draft.nextIndex = next;
+    return draft.done();
+  }
+
+  /// Returns the table with one index changed.
+  public TableDescriptor changingIndex(int number, UnaryOperator<IndexDescriptor> change) {
+    List<IndexDescriptor> changed = new ArrayList<>(indexes);
+    changed.replaceAll(index -> index.number() == number ? change.apply(index) : index);
+    return withIndexes(changed, nextIndex);
+  }
+
+  /// Returns the table with other texts for its checks and the expressions of its indexes and
+  /// triggers.
+  ///
+  /// @param ofTriggers for those that are over `old` and `new`
+  public TableDescriptor respelled(
+      UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
+    Draft draft = new Draft(this);
+    draft.checks =
+        checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
+    draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
+    draft.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
+    draft.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
+    return draft.done();
+  }
+
+  /// Returns the table with a trigger in the place of another; either may be null.
+  public TableDescriptor replacing(
+      @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
+    Draft draft = new Draft(this);
+    draft.triggers =
+        Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
+            .toList();
+    return draft.done();
+  }
+
+  public TableDescriptor secured(RowSecurity newSecurity) {
+    Draft draft = new Draft(this);
+    draft.security = newSecurity;
+    return draft.done();
+  }
+
+  public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
+    Draft draft = new Draft(this);
+    draft.checks = newChecks;
+    return draft.done();
+  }
+
+  public TableDescriptor withForeignKeys(List<ForeignKeyDescriptor> newKeys) {
+    Draft draft = new Draft(this);
+    draft.foreignKeys = newKeys;
+    return draft.done();
+  }
+
+  public TableDescriptor named(int newSchema, String newName) {
+    Draft draft = new Draft(this);
+    draft.schema = newSchema;
+    draft.name = newName;
+    return draft.done();
+  }
+
+  public TableDescriptor commented(@Nullable String text) {
+    Draft draft = new Draft(this);
+    draft.comment = text;
+    return draft.done();
+  }
+
+  /// Returns it without the comments on itself and on its parts.
+  public TableDescriptor uncommented() {
+    Draft draft = new Draft(this);
+    draft.comment = null;
+    draft.constraintComments = Map.of();
+    draft.columns = Lists.map(columns, column -> column.commented(null));
+    draft.indexes = Lists.map(indexes, index -> index.commented(null));
+    draft.triggers = Lists.map(triggers, each -> each.with(each.name(), each.enabled(), null));
+    draft.security = security.changing(policy -> policy.named(policy.name(), null));
+    return draft.done();
+  }
+
+  public boolean partitioned() {
+    return partitionKey != null;
+  }
+
+  /// Returns the id of the table that it is a partition of; 0 for none.
+  public int parent() {
+    return partition == null ? 0 : partition.parent();
+  }
+
+  public boolean defaultPartition() {
+    return partition != null && partition.bound().equals(PartitionBound.DEFAULT);
+  }
+
+  /// Returns the id of the parent's index, constraint or trigger that one of its own is inherited
+  /// from; 0 for none.
+  public int inheritedFrom(int own) {
+    return partition == null ? 0 : partition.inherited().getOrDefault(own, 0);
+  }
+
+  public TableDescriptor inheriting(int own, int ofParent) {
+    return withPartition(Objects.requireNonNull(partition).inheriting(own, ofParent));
+  }
+
+  public TableDescriptor withPartition(@Nullable Partition link) {
+    Draft draft = new Draft(this);
+    draft.partition = link;
+    return draft.done();
+  }
+
+  /// Returns a new table as a partitioned one.
+  public TableDescriptor partitionedBy(PartitionKey key) {
+    Draft draft = new Draft(this);
+    draft.partitionKey = key;
+    draft.columns = Stream.concat(columns.stream(), PartitionKey.systemColumns().stream()).toList();
+    return draft.done();
+  }
+
+  /// Returns the table as a materialized view.
+  public TableDescriptor materializing(Materialized view) {
+    Draft draft = new Draft(this);
+    draft.materialized = view;
+    return draft.done();
+  }
+
+  /// Returns the table with no rows, which are under new keys from now on.
+  public TableDescriptor stored(int newStorage) {
+    Draft draft = new Draft(this);
+    draft.storage = newStorage;
+    draft.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
+    return draft.done();
+  }
+
+  /// Returns the table as the next version of itself.
+  public TableDescriptor next() {
+    Draft draft = new Draft(this);
+    draft.version = version + 1;
+    return draft.done();
+  }
+
+  /// Returns it for a comparison in which the version does not count.
+  public TableDescriptor unversioned() {
+    Draft draft = new Draft(this);
+    draft.version = 0;
+    return draft.done();
+  }
+
+  /// A changed copy in the making: the one place that carries the fields over.
+  private static final class Draft {
+    private final int id;
+    private int storage;
+    private long version;
+    private int schema;
+    private String name;
+    private List<ColumnDescriptor> columns;
+    private List<IndexDescriptor> indexes;
+    private List<CheckDescriptor> checks;
+    private List<ForeignKeyDescriptor> foreignKeys;
+    private int nextColumn;
+    private int nextIndex;
+    private @Nullable String comment;
+    private @Nullable Materialized materialized;
+    private List<TriggerDescriptor> triggers;
+    private RowSecurity security;
+    private Map<Integer, String> constraintComments;
+    private @Nullable PartitionKey partitionKey;
+    private @Nullable Partition partition;
+
+    Draft(TableDescriptor from) {
+      id = from.id;
+      storage = from.storage;
+      version = from.version;
+      schema = from.schema;
+      name = from.name;
+      columns = from.columns;
+      indexes = from.indexes;
+      checks = from.checks;
+      foreignKeys = from.foreignKeys;
+      nextColumn = from.nextColumn;
+      nextIndex = from.nextIndex;
+      comment = from.comment;
+      materialized = from.materialized;
+      triggers = from.triggers;
+      security = from.security;
+      constraintComments = from.constraintComments;
+      partitionKey = from.partitionKey;
+      partition = from.partition;
+    }
+
+    TableDescriptor done() {
+      return new TableDescriptor(
+          id,
+          storage,
+          version,
+          schema,
+          name,
+          columns,
+          indexes,
+          checks,
+          foreignKeys,
+          nextColumn,
+          nextIndex,
+          comment,
+          materialized,
+          triggers,
+          security,
+          constraintComments,
+          partitionKey,
+          partition);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package io.halcyon.sql.catalog;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A view.
+///
+/// @param columns names of its columns
+/// @param types their types, by OID
+/// @param modifiers of their types
+/// @param query its definition, as text
+/// @param uses which relations it reads, by id
+/// @param names the same by what the text calls them, whatever they are called by now
+/// @param options {@link #BARRIER} and {@link #INVOKER}, as far as anything was said of them
+/// @param check its `CHECK OPTION`; null for none
+/// @param triggers by their names; each is called for each row `INSTEAD OF` a change
+/// @param collations of the columns that have one, by position
+public record ViewDescriptor(
+    int id,
+    int schema,
+    String name,
+    List<String> columns,
+    List<Integer> types,
+    List<Integer> modifiers,
+    String query,
+    List<Integer> uses,
+    Map<String, Relation.Found> names,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Boolean> options,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CheckOption check,
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Collation> collations)
+    implements Descriptor, Relation {
+  /// No condition of its reader's gets to see the rows that it leaves out.
+  public static final String BARRIER = "security_barrier";
+
+  /// It reads with the rights and policies of its reader, not of its owner.
+  public static final String INVOKER = "security_invoker";
+
+  /// The option's name for {@link #check}.
+  public static final String CHECK = "check_option";
+
+  public ViewDescriptor {
+    // Absent in what earlier versions have stored.
+    names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
+    options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
+    collations = Map.copyOf(Objects.requireNonNullElse(collations, Map.of()));
+    triggers =
+        triggers == null
+            ? List.of()
+            : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
+  }
+
+  /// Returns all its options, as they are written.
+  public Map<String, String> written() {
+    Map<String, String> all = new HashMap<>();
+    options.forEach((option, value) -> all.put(option, value.toString()));
+    if (check != null) {
+      all.put(CHECK, check.name().toLowerCase(Locale.ROOT));
+    }
+    return all;
+  }
+
+  public boolean has(String option) {
+    return options.getOrDefault(option, false);
+  }
+
+  public ViewDescriptor with(Map<String, Boolean> others, @Nullable CheckOption checked) {
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        others,
+        checked,
+        comment,
+        triggers,
+        collations);
+  }
+
+  /// Returns it with other names for its columns, or another text that means the same.
+  public ViewDescriptor spelled(List<String> others, String text) {
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        others,
+        types,
+        modifiers,
+        text,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
+  }
+
+  /// Returns it under another name.
+  public ViewDescriptor named(int place, String newName) {
+    return new ViewDescriptor(
+        id,
+        place,
+        newName,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
+  }
+
+  public ViewDescriptor commented(@Nullable String text) {
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        text,
+        triggers,
+        collations);
+  }
+
+  /// Returns it with a trigger in the place of another; either may be null.
+  public ViewDescriptor replacing(
+      @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
+    List<TriggerDescriptor> others =
+        Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
+            .toList();
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        others,
+        collations);
+  }
+
+  /// Returns the triggers that are called in place of a change.
+  public List<TriggerDescriptor> insteadOf(TriggerDescriptor.Event event) {
+    return Lists.filter(triggers, each -> each.events().contains(event));
+  }
+
+  ViewDescriptor naming(Map<String, Relation.Found> others) {
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        others,
+        options,
+        check,
+        comment,
+        triggers,
+        collations);
+  }
+
+  /// Returns it as the binder sees it.
+  RelationDescriptor relation(CatalogSnapshot catalog) {
+    List<RelationDescriptor.Column> shown = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      shown.add(
+          new RelationDescriptor.Column(
+              columns.get(i), typeOf(i, catalog), modifiers.get(i), false, false));
+    }
+    return new RelationDescriptor(
+        id,
+        catalog.version(),
+        catalog.schemaName(schema),
+        name,
+        shown,
+        RelationDescriptor.Kind.VIEW,
+        (Query) Parser.stored(query));
+  }
+
+  /// Returns the type of the column at a position, with its collation.
+  public SqlType typeOf(int column, CatalogSnapshot catalog) {
+    return catalog.type(types.get(column)).collated(collations.get(column));
+  }
+}

@@ -1,0 +1,30 @@
+package io.halcyon.sql.context;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/// What `pg_export_snapshot()` calls a snapshot: its timestamp, so that every router knows it.
+/// Stateless.
+public final class SnapshotName {
+  private static final Pattern FORM = Pattern.compile("(?!0+$)[0-7][0-9A-F]{15}");
+
+  private SnapshotName() {}
+
+  /// @param timestamp packed
+  public static String of(long timestamp) {
+    return HexFormat.of().withUpperCase().toHexDigits(timestamp);
+  }
+
+  /// Returns the packed timestamp.
+  ///
+  /// @throws SqlError 22023 if it is no such name
+  public static long parse(String name) {
+    if (!FORM.matcher(name).matches()) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "invalid snapshot identifier: \"%s\"".formatted(name));
+    }
+    return HexFormat.fromHexDigitsToLong(name);
+  }
+}

@@ -1,0 +1,362 @@
+package io.halcyon.sql.encoding;
+
+import io.halcyon.core.key.KeyCodecException;
+import io.halcyon.core.key.KeyDecoder;
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// How the entries of one index are stored; for the primary index, how rows are.
+///
+/// Key: `table | index | parts | primary key | trailer`. The columns of the primary key are there
+/// unless the index is unique and no part is NULL (or NULLs are not distinct): so two rows have the
+/// same key just if they may not both be there. Value: the columns that an entry holds and its key
+/// does not give back exactly, as {@link RowCodec} has them.
+///
+/// The one part of an inverted index is a term, and its entries hold nothing but the way to their
+/// rows. Those of a vector index also hold the vector.
+///
+/// Thread-safe.
+public final class EntryLayout {
+  /// Of the entries of an inverted index.
+  public static final byte[] NO_VALUE = {};
+
+  private static final KeyPart TERM =
+      new KeyPart(-1, 0, Types.INT8, KeyType.Scalar.INT8, KeyOrder.ASC_NULLS_LAST, true);
+
+  /// A column or expression in a key.
+  ///
+  /// @param ordinal of the column; -1 for an expression
+  /// @param expression its index among the index's expressions; -1 for a column
+  public record KeyPart(
+      int ordinal, int expression, SqlType type, KeyType keyType, KeyOrder order, boolean exact) {
+
+    /// Returns whether it is the same column as another part, in the same collation.
+    boolean encodesLike(KeyPart other) {
+      return ordinal == other.ordinal && type.collatesLike(other.type);
+    }
+  }
+
+  private final TableDescriptor table;
+  private final IndexDescriptor index;
+  private final RowCodec codec;
+  private final ValuesApart apart;
+  private final List<KeyPart> parts;
+  private final List<KeyPart> suffix;
+  private final List<KeyPart> keyParts;
+  private final List<KeyPart> order;
+  private final boolean[] stored;
+  private final boolean[] held;
+
+  public EntryLayout(TableDescriptor table, IndexDescriptor index, RowCodec codec) {
+    this.table = table;
+    this.index = index;
+    this.codec = codec;
+    this.apart = new ValuesApart(table, codec);
+    this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
+    this.suffix = index.primary() ? List.of() : suffix(table, parts, index.repeatedColumns());
+    this.keyParts = Stream.concat(parts.stream(), suffix.stream()).toList();
+    this.order = Stream.concat(parts.stream(), suffix(table, parts, 0).stream()).toList();
+    this.stored = new boolean[table.columns().size()];
+    this.held = new boolean[stored.length];
+    hold();
+  }
+
+  private static List<KeyPart> parts(TableDescriptor table, IndexDescriptor index) {
+    List<KeyPart> parts = new ArrayList<>();
+    int expressions = 0;
+    for (IndexDescriptor.Part part : index.parts()) {
+      boolean expression = part.expression() != null;
+      int ordinal = expression ? -1 : table.ordinal(part.column());
+      SqlType type = part.typeIn(table);
+      parts.add(
+          new KeyPart(
+              ordinal,
+              expression ? expressions++ : -1,
+              type,
+              KeyColumns.keyType(type),
+              part.order(),
+              KeyColumns.exact(type)));
+    }
+    return List.copyOf(parts);
+  }
+
+  /// The columns of the primary key that no part is, and its first `repeated` in any case.
+  private static List<KeyPart> suffix(TableDescriptor table, List<KeyPart> parts, int repeated) {
+    List<KeyPart> suffix = new ArrayList<>();
+    for (KeyPart primary : parts(table, table.primary())) {
+      if (suffix.size() < repeated || parts.stream().noneMatch(primary::encodesLike)) {
+        suffix.add(primary);
+      }
+    }
+    return List.copyOf(suffix);
+  }
+
+  private void hold() {
+    if (index.primary()) {
+      for (int i = 0; i < stored.length; i++) {
+        held[i] = true;
+        stored[i] = true;
+      }
+    }
+    for (KeyPart part : parts) {
+      if (part.ordinal() >= 0) {
+        held[part.ordinal()] = true;
+        stored[part.ordinal()] = !part.exact();
+      }
+    }
+    for (KeyPart part : suffix) {
+      held[part.ordinal()] = true;
+      stored[part.ordinal()] = index.unique() || !part.exact();
+    }
+    // A column may occur in several collations, of which only some are exact.
+    for (KeyPart part : keyParts) {
+      if (part.ordinal() >= 0 && !part.exact()) {
+        stored[part.ordinal()] = true;
+      }
+    }
+    VectorIndexOptions vector = index.vector();
+    for (int column : vector == null ? index.include() : vector.columns()) {
+      int ordinal = table.ordinal(column);
+      if (!held[ordinal]) {
+        held[ordinal] = true;
+        stored[ordinal] = true;
+      }
+    }
+  }
+
+  public IndexDescriptor index() {
+    return index;
+  }
+
+  public TableDescriptor table() {
+    return table;
+  }
+
+  public ValuesApart apart() {
+    return apart;
+  }
+
+  public List<KeyPart> parts() {
+    return parts;
+  }
+
+  /// Returns by what entries are ordered: the parts, then the rest of the primary key. Entries of a
+  /// unique index that lack that rest have no others to be told from, unless these are displaced.
+  public List<KeyPart> order() {
+    return index.deferrable() ? parts : order;
+  }
+
+  /// Returns whether another release of ICU has made its keys, so that they cannot be computed.
+  public boolean hasOutdatedKeys() {
+    return Lists.any(parts, part -> part.type().hasOutdatedKeys());
+  }
+
+  /// Returns whether entries hold a column of the table, by ordinal.
+  public boolean holds(int ordinal) {
+    return held[ordinal];
+  }
+
+  /// Returns all columns of a key that has the primary key in it.
+  public List<KeyPart> keyParts() {
+    return keyParts;
+  }
+
+  /// Returns the number under which entries are stored.
+  public int storage() {
+    return index.storage() == 0 ? table.storage() : index.storage();
+  }
+
+  /// Returns the beginning of all keys.
+  public KeyEncoder prefix() {
+    return new KeyEncoder().tablePrefix(storage(), index.number());
+  }
+
+  /// Returns the range of all keys.
+  public KeyRange all() {
+    return KeyRange.of(prefix().toBytes());
+  }
+
+  /// Returns the key of a row's entry.
+  ///
+  /// @param row all columns of the table
+  /// @param expressions values of the index's expressions for the row
+  public byte[] key(@Nullable Object[] row, @Nullable Object[] expressions) {
+    return key(row, expressions, index.unique());
+  }
+
+  /// The two keys that a row's entry can have; equal if it has no rivals.
+  public record Places(byte[] shared, byte[] own) {}
+
+  /// Returns where a row's entry of a deferrable index can be; such a one has no expressions.
+  public Places places(@Nullable Object[] row) {
+    return new Places(key(row, row, true), key(row, row, false));
+  }
+
+  private byte[] key(@Nullable Object[] row, @Nullable Object[] expressions, boolean shared) {
+    KeyEncoder key = prefix();
+    int partStart = 0;
+    int partEnd = 0;
+    boolean anyNull = false;
+    try {
+      int start = key.length();
+      for (int i = 0; i < keyParts.size(); i++) {
+        if (i == parts.size() && shared && (!anyNull || index.nullsNotDistinct())) {
+          break;
+        }
+        KeyPart part = keyParts.get(i);
+        if (i == index.partFrom()) {
+          partStart = key.length() - start;
+        }
+        Object value = part.ordinal() >= 0 ? row[part.ordinal()] : expressions[part.expression()];
+        anyNull |= value == null;
+        append(key, part, value);
+        if (i == index.partFrom() + index.partCount() - 1) {
+          partEnd = key.length() - start;
+        }
+      }
+      return key.distributedBy(partStart, partEnd - partStart).toBytes();
+    } catch (KeyCodecException e) {
+      throw tooLarge(e);
+    }
+  }
+
+  public static void append(KeyEncoder key, KeyPart part, @Nullable Object value) {
+    key.append(
+        part.keyType(), value == null ? null : KeyColumns.toKey(part.type(), value), part.order());
+  }
+
+  private SqlError tooLarge(KeyCodecException cause) {
+    return switch (cause.reason()) {
+      case UNSUPPORTED_TYPE -> SqlError.unsupported(cause.getMessage() + " of an index");
+      case TOO_LONG, OUT_OF_RANGE, MALFORMED ->
+          new SqlError(
+                  SqlState.PROGRAM_LIMIT_EXCEEDED,
+                  "index row of index \"%s\" is too large".formatted(index.name()))
+              .withDetail(String.valueOf(cause.getMessage()));
+    };
+  }
+
+  /// Returns the value of a row's entry; of the row itself, before any of it is put {@link #apart}.
+  ///
+  /// @param before the value that it takes the place of; null if there is none
+  /// @throws SqlError 54000 if it is too large
+  public byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
+    return value(row, before, RowVersions.NONE);
+  }
+
+  /// The same, with a version if it is the row itself.
+  public byte[] value(@Nullable Object[] row, byte @Nullable [] before, int version) {
+    byte[] value =
+        index.inverted() && index.vector() == null
+            ? NO_VALUE
+            : codec.encode(row, stored, before, index.primary() ? version : RowVersions.NONE);
+    if (value.length > StoredKey.VALUE_BYTES_MAX && !index.primary() && !table.temporary()) {
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "index row size %d exceeds maximum %d for index \"%s\""
+              .formatted(value.length, StoredKey.VALUE_BYTES_MAX, index.name()));
+    }
+    return value;
+  }
+
+  public RowCodec codec() {
+    return codec;
+  }
+
+  /// Reads columns of an entry into one row of vectors.
+  ///
+  /// @param slots by ordinal of the table, which of `out` a column goes to; -1 for none. Only
+  ///   columns that entries hold
+  /// @param elsewhere returns the value of a column that is, by its ordinal
+  public void read(
+      byte[] key,
+      byte[] value,
+      int[] slots,
+      VectorBuilder[] out,
+      int row,
+      BiFunction<Integer, ValuesApart.Pointer, @Nullable Object> elsewhere) {
+    int[] within = slots;
+    if (ValuesApart.any(value)) {
+      within = slots.clone();
+      for (Map.Entry<Integer, ValuesApart.Pointer> column : apart.among(value, slots).entrySet()) {
+        int ordinal = column.getKey();
+        within[ordinal] = -1;
+        out[slots[ordinal]].set(row, elsewhere.apply(ordinal, column.getValue()));
+      }
+    }
+    read(key, key.length, new ByteSource(value), within, out, row);
+  }
+
+  /// Reads columns of an entry whose key is at the beginning of a buffer.
+  public void read(
+      byte[] key, int keyLength, ByteSource value, int[] slots, VectorBuilder[] out, int row) {
+    try {
+      codec.decode(value, slots, stored, out, row);
+      readKey(key, keyLength, slots, out, row);
+    } catch (KeyCodecException e) {
+      throw new SqlError(
+          SqlState.DATA_CORRUPTED,
+          "a key of index \"%s\" is damaged: %s".formatted(index.name(), e.getMessage()));
+    }
+  }
+
+  private void readKey(byte[] key, int keyLength, int[] slots, VectorBuilder[] out, int row) {
+    int last = lastWanted(parts, slots);
+    int lastOfSuffix = index.unique() ? -1 : lastWanted(suffix, slots);
+    if (last < 0 && lastOfSuffix < 0) {
+      return;
+    }
+    KeyDecoder decoder = new KeyDecoder(key, 0, keyLength);
+    decoder.tablePrefix(index.number());
+    read(decoder, parts, lastOfSuffix >= 0 ? parts.size() - 1 : last, slots, out, row);
+    read(decoder, suffix, lastOfSuffix, slots, out, row);
+  }
+
+  private void read(
+      KeyDecoder decoder,
+      List<KeyPart> columns,
+      int last,
+      int[] slots,
+      VectorBuilder[] out,
+      int row) {
+    for (int i = 0; i <= last; i++) {
+      KeyPart part = columns.get(i);
+      Object value = decoder.next(part.keyType(), part.order());
+      if (fromKey(part) && slots[part.ordinal()] >= 0) {
+        out[slots[part.ordinal()]].set(row, value == null ? null : KeyColumns.fromKey(value));
+      }
+    }
+  }
+
+  private boolean fromKey(KeyPart part) {
+    return part.ordinal() >= 0 && !stored[part.ordinal()];
+  }
+
+  private int lastWanted(List<KeyPart> columns, int[] slots) {
+    for (int i = columns.size() - 1; i >= 0; i--) {
+      KeyPart part = columns.get(i);
+      if (fromKey(part) && slots[part.ordinal()] >= 0) {
+        return i;
+      }
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,386 @@
+package io.halcyon.sql.encoding;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.TypeCodec;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Bound expressions as bytes. Functions are named by PostgreSQL's OIDs, types too, so that routers
+/// and nodes of different versions mean the same.
+///
+/// Only what gives the same for the same row, wherever it is asked: no subqueries, no settings of a
+/// session, no clock. Constants must have been folded before. Stateless.
+public final class ExpressionCodec {
+  /// Where expressions stand that were sent: in no text.
+  public static final Position NOWHERE = new Position(0);
+
+  private static final int DEPTH_MAX = 200;
+
+  /// What stands at the beginning of each expression; numbers are never used again.
+  private enum Kind {
+    COLUMN(1),
+    CONSTANT(2),
+    CALL(3),
+    AND(4),
+    OR(5),
+    NOT(6),
+    IS_NULL(7),
+    IS_TRUTH(8),
+    DISTINCT_FROM(9),
+    QUANTIFIED_ARRAY(10),
+    CASE(11),
+    PLACEHOLDER(12),
+    COALESCE(13),
+    NULL_IF(14),
+    EXTREME(15),
+    RELABEL(16);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+
+    static Kind of(int code) {
+      for (Kind kind : values()) {
+        if (kind.code == code) {
+          return kind;
+        }
+      }
+      throw ValueCodec.corrupted("expression");
+    }
+  }
+
+  private ExpressionCodec() {}
+
+  /// Returns whether an expression can be written.
+  ///
+  /// @param width how many columns rows have
+  public static boolean writes(BoundExpression expression, int width) {
+    return writes(expression, width, 0)
+        && (!needsVersion14(expression) || provesVersion14(expression));
+  }
+
+  private static boolean needsVersion14(BoundExpression expression) {
+    SqlType type = expression.type();
+    return type.hasLinguisticOrder()
+        || (Extension.has(type) && Extension.of(type) != Extension.CITEXT)
+        || Lists.any(BoundTrees.functions(expression), Extension::needsVersion14)
+        || BoundTrees.anyChild(expression, ExpressionCodec::needsVersion14);
+  }
+
+  /// A table can have such a column only once all nodes are upgraded.
+  private static boolean provesVersion14(BoundExpression expression) {
+    return expression instanceof BoundExpression.Column
+        ? needsVersion14(expression)
+        : BoundTrees.anyChild(expression, ExpressionCodec::provesVersion14);
+  }
+
+  private static boolean writes(BoundExpression expression, int width, int depth) {
+    boolean own =
+        switch (expression) {
+          case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
+          case BoundExpression.Call call -> !call.variadicArray();
+          case BoundExpression.Constant constant ->
+              constant.value() == null || ValueCodec.writes(constant.type());
+          case BoundExpression.And _,
+              BoundExpression.Or _,
+              BoundExpression.Not _,
+              BoundExpression.IsNull _,
+              BoundExpression.IsTruth _,
+              BoundExpression.DistinctFrom _,
+              BoundExpression.QuantifiedArray _,
+              BoundExpression.Case _,
+              BoundExpression.Placeholder _,
+              BoundExpression.Coalesce _,
+              BoundExpression.NullIf _,
+              BoundExpression.Extreme _,
+              BoundExpression.Relabel _ ->
+              true;
+          default -> false;
+        };
+    // Shards know no types that were made by users.
+    return own
+        && expression.type().details() == null
+        && depth <= DEPTH_MAX
+        && BoundTrees.functions(expression).stream().allMatch(ExpressionCodec::isSameEverywhere)
+        && BoundTrees.allChildren(expression, child -> writes(child, width, depth + 1));
+  }
+
+  /// A shard knows nothing of the session, such as its time zone.
+  private static boolean isSameEverywhere(Function function) {
+    return function.volatility() == Function.Volatility.IMMUTABLE
+        && !function.returnsSet()
+        && Kernels.has(function)
+        // Hashing passwords is slow by design, and would hold up a node.
+        && !(Extension.needsVersion14(function) && Extension.of(function) == Extension.PGCRYPTO)
+        && Functions.find(function.id()) != null;
+  }
+
+  /// Writes an expression that {@link #writes} has accepted.
+  public static void write(BoundExpression expression, ByteSink out) {
+    switch (expression) {
+      case BoundExpression.Column column -> {
+        head(Kind.COLUMN, column, out);
+        out.unsigned(column.index());
+      }
+      case BoundExpression.Constant constant -> {
+        head(Kind.CONSTANT, constant, out);
+        value(constant.type(), constant.value(), out);
+      }
+      case BoundExpression.Call call -> {
+        head(Kind.CALL, call, out);
+        out.unsigned(call.function().id());
+        all(call.arguments(), out);
+      }
+      case BoundExpression.And(_, var operands) -> {
+        out.octet(Kind.AND.code);
+        all(operands, out);
+      }
+      case BoundExpression.Or(_, var operands) -> {
+        out.octet(Kind.OR.code);
+        all(operands, out);
+      }
+      case BoundExpression.Not(_, var operand) -> {
+        out.octet(Kind.NOT.code);
+        write(operand, out);
+      }
+      case BoundExpression.IsNull(_, var operand, boolean negated) -> {
+        out.octet(Kind.IS_NULL.code);
+        truth(negated, out);
+        write(operand, out);
+      }
+      case BoundExpression.IsTruth(_, var operand, var expected, boolean negated) -> {
+        out.octet(Kind.IS_TRUTH.code);
+        out.octet(expected == null ? 2 : expected ? 1 : 0);
+        truth(negated, out);
+        write(operand, out);
+      }
+      case BoundExpression.DistinctFrom(_, var equality, var left, var right, boolean negated) -> {
+        out.octet(Kind.DISTINCT_FROM.code);
+        out.unsigned(equality.id());
+        truth(negated, out);
+        all(List.of(left, right), out);
+      }
+      case BoundExpression.QuantifiedArray(_, var function, boolean all, var left, var array) -> {
+        out.octet(Kind.QUANTIFIED_ARRAY.code);
+        out.unsigned(function.id());
+        truth(all, out);
+        all(List.of(left, array), out);
+      }
+      default -> writeMore(expression, out);
+    }
+  }
+
+  private static void writeMore(BoundExpression expression, ByteSink out) {
+    switch (expression) {
+      case BoundExpression.Case branches -> {
+        head(Kind.CASE, branches, out);
+        out.unsigned(branches.slot());
+        BoundExpression operand = branches.operand();
+        truth(operand != null, out);
+        if (operand != null) {
+          write(operand, out);
+        }
+        out.unsigned(branches.whens().size());
+        for (BoundExpression.When when : branches.whens()) {
+          write(when.condition(), out);
+          write(when.result(), out);
+        }
+        write(branches.otherwise(), out);
+      }
+      case BoundExpression.Placeholder placeholder -> {
+        head(Kind.PLACEHOLDER, placeholder, out);
+        out.unsigned(placeholder.slot());
+      }
+      case BoundExpression.Coalesce coalesce -> {
+        head(Kind.COALESCE, coalesce, out);
+        all(coalesce.operands(), out);
+      }
+      case BoundExpression.NullIf nullIf -> {
+        head(Kind.NULL_IF, nullIf, out);
+        out.unsigned(nullIf.equality().id());
+        all(List.of(nullIf.left(), nullIf.right()), out);
+      }
+      case BoundExpression.Extreme extreme -> {
+        head(Kind.EXTREME, extreme, out);
+        truth(extreme.greatest(), out);
+        all(extreme.operands(), out);
+      }
+      case BoundExpression.Relabel relabel -> {
+        head(Kind.RELABEL, relabel, out);
+        write(relabel.operand(), out);
+      }
+      default -> throw new IllegalArgumentException("not for shards: " + expression);
+    }
+  }
+
+  private static void head(Kind kind, BoundExpression expression, ByteSink out) {
+    out.octet(kind.code);
+    TypeCodec.writeEvaluated(expression.type(), out);
+    out.signed(expression.modifier());
+  }
+
+  private static void all(List<BoundExpression> expressions, ByteSink out) {
+    out.unsigned(expressions.size());
+    expressions.forEach(expression -> write(expression, out));
+  }
+
+  private static void truth(boolean value, ByteSink out) {
+    out.octet(value ? 1 : 0);
+  }
+
+  /// Writes a value of a type that the reader knows.
+  public static void value(SqlType type, @Nullable Object value, ByteSink out) {
+    if (value == null) {
+      out.unsigned(0);
+      return;
+    }
+    ByteSink bytes = new ByteSink();
+    ValueCodec.writeAny(type, value, bytes);
+    out.unsigned(bytes.length() + 1L);
+    out.append(bytes);
+  }
+
+  /// Reads what {@link #value} wrote.
+  public static @Nullable Object value(SqlType type, ByteSource in) {
+    int length = (int) in.unsigned();
+    return length == 0 ? null : ValueCodec.readAny(type, in.slice(length - 1));
+  }
+
+  /// Reads an expression.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if it is none, or calls what is not known here
+  public static BoundExpression read(ByteSource in) {
+    return new Reading(in).expression(0);
+  }
+
+  /// One expression being read.
+  private record Reading(ByteSource in) {
+    BoundExpression expression(int depth) {
+      if (depth > DEPTH_MAX) {
+        throw ValueCodec.corrupted("expression");
+      }
+      Kind kind = Kind.of(in.octet());
+      return switch (kind) {
+        case AND -> new BoundExpression.And(NOWHERE, all(depth));
+        case OR -> new BoundExpression.Or(NOWHERE, all(depth));
+        case NOT -> new BoundExpression.Not(NOWHERE, expression(depth + 1));
+        case IS_NULL -> {
+          boolean negated = truth();
+          yield new BoundExpression.IsNull(NOWHERE, expression(depth + 1), negated);
+        }
+        case IS_TRUTH -> {
+          int expected = in.octet();
+          boolean negated = truth();
+          yield new BoundExpression.IsTruth(
+              NOWHERE, expression(depth + 1), expected == 2 ? null : expected == 1, negated);
+        }
+        case DISTINCT_FROM -> {
+          Function equality = function();
+          boolean negated = truth();
+          List<BoundExpression> sides = all(depth, 2);
+          yield new BoundExpression.DistinctFrom(
+              NOWHERE, equality, sides.getFirst(), sides.getLast(), negated);
+        }
+        case QUANTIFIED_ARRAY -> {
+          Function function = function();
+          boolean every = truth();
+          List<BoundExpression> sides = all(depth, 2);
+          yield new BoundExpression.QuantifiedArray(
+              NOWHERE, function, every, sides.getFirst(), sides.getLast());
+        }
+        case COLUMN, CONSTANT, CALL, CASE, PLACEHOLDER, COALESCE, NULL_IF, EXTREME, RELABEL ->
+            typed(kind, TypeCodec.readEvaluated(in), (int) in.signed(), depth);
+      };
+    }
+
+    private BoundExpression typed(Kind kind, SqlType type, int modifier, int depth) {
+      return switch (kind) {
+        case COLUMN ->
+            new BoundExpression.Column(NOWHERE, type, modifier, 0, (int) in.unsigned(), "", "");
+        case CONSTANT -> new BoundExpression.Constant(NOWHERE, type, modifier, value(type, in));
+        case CALL -> {
+          Function function = function();
+          yield new BoundExpression.Call(NOWHERE, function, type, modifier, all(depth), false);
+        }
+        case CASE -> branches(type, modifier, depth);
+        case PLACEHOLDER ->
+            new BoundExpression.Placeholder(NOWHERE, type, modifier, (int) in.unsigned());
+        case COALESCE -> new BoundExpression.Coalesce(NOWHERE, type, modifier, all(depth));
+        case NULL_IF -> {
+          Function equality = function();
+          List<BoundExpression> sides = all(depth, 2);
+          yield new BoundExpression.NullIf(
+              NOWHERE, type, modifier, equality, sides.getFirst(), sides.getLast());
+        }
+        case EXTREME -> {
+          boolean greatest = truth();
+          yield new BoundExpression.Extreme(NOWHERE, type, modifier, greatest, all(depth));
+        }
+        default -> new BoundExpression.Relabel(NOWHERE, type, modifier, expression(depth + 1));
+      };
+    }
+
+    private BoundExpression branches(SqlType type, int modifier, int depth) {
+      int slot = (int) in.unsigned();
+      BoundExpression operand = truth() ? expression(depth + 1) : null;
+      int count = count();
+      List<BoundExpression.When> whens = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        whens.add(new BoundExpression.When(expression(depth + 1), expression(depth + 1)));
+      }
+      return new BoundExpression.Case(
+          NOWHERE, type, modifier, operand, slot, whens, expression(depth + 1));
+    }
+
+    private Function function() {
+      Function function = Functions.find((int) in.unsigned());
+      if (function == null) {
+        throw ValueCodec.corrupted("function");
+      }
+      return function;
+    }
+
+    private boolean truth() {
+      return in.octet() != 0;
+    }
+
+    private int count() {
+      long count = in.unsigned();
+      if (count < 0 || count > in.remaining()) {
+        throw ValueCodec.corrupted("expression");
+      }
+      return (int) count;
+    }
+
+    private List<BoundExpression> all(int depth) {
+      int count = count();
+      List<BoundExpression> all = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        all.add(expression(depth + 1));
+      }
+      return all;
+    }
+
+    private List<BoundExpression> all(int depth, int expected) {
+      List<BoundExpression> all = all(depth);
+      if (all.size() != expected) {
+        throw ValueCodec.corrupted("expression");
+      }
+      return all;
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package io.halcyon.sql.encoding;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.value.Bytes;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The values that are too large to lie within their row
+/// (docs/internals/mvcc-storage.md#large-values). The row has their lengths and names; their bytes
+/// are cut into pieces, under `table | 0 | name | number of the piece`.
+///
+/// A name is a hash of the row's key, the column and the bytes. So a piece never changes, no two
+/// rows share one, and a value that stays as it is need not be written again. Thread-safe.
+public final class ValuesApart {
+  /// Pieces are stored as if they were the entries of an index of this number.
+  private static final int INDEX = 0;
+
+  static final int NAME_BYTES = 16;
+
+  /// A row is in memory several times over while it is written, and more so as JSON in a feed.
+  private static final long ROW_BYTES_MAX =
+      Math.max(StoredKey.VALUE_BYTES_MAX, ValueLimit.BYTES_MAX / 4);
+
+  /// Part of the stored format.
+  private static final int PIECE_BYTES = 512 << 10;
+
+  private static final int PIECES_AT_ONCE = 4;
+
+  /// Of a row that is too large, values go apart until so much is left.
+  private static final int LEFT_BYTES = 16 << 10;
+
+  /// A shorter value would not leave much more room than its name takes.
+  private static final int APART_BYTES_MIN = 4 * NAME_BYTES;
+
+  /// Where a value is.
+  ///
+  /// @param column its id
+  public record Pointer(int column, int length, Bytes name) {}
+
+  /// A row as it is stored.
+  ///
+  /// @param apart the bytes of the values that it only points to
+  public record Split(byte[] row, Map<Pointer, ByteSource> apart) {}
+
+  private final TableDescriptor table;
+  private final RowCodec codec;
+
+  ValuesApart(TableDescriptor table, RowCodec codec) {
+    this.table = table;
+    this.codec = codec;
+  }
+
+  /// Returns whether a stored row has values apart.
+  public static boolean any(byte[] row) {
+    return any(row, 0, row.length);
+  }
+
+  public static boolean any(byte[] buffer, int offset, int length) {
+    return length > 0 && buffer[offset] == RowCodec.FORMAT_WITH_VALUES_APART;
+  }
+
+  /// @throws SqlError 54000 if no row may have so many bytes
+  static void requireRow(TableDescriptor table, long bytes) {
+    if (bytes > ROW_BYTES_MAX) {
+      throw tooBig(table, bytes, ROW_BYTES_MAX)
+          .withHint("Increase the routers' heap: a row may use 1/32 of it.");
+    }
+  }
+
+  private static SqlError tooBig(TableDescriptor table, long bytes, long most) {
+    return new SqlError(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "row is too big: size %d, maximum size %d".formatted(bytes, most))
+        .withDetail("The row belongs to table \"%s\".".formatted(table.name()));
+  }
+
+  /// Returns the keys of all pieces of a table.
+  public static KeyRange all(TableDescriptor table) {
+    return KeyRange.of(prefix(table).toBytes());
+  }
+
+  private static KeyEncoder prefix(TableDescriptor table) {
+    return new KeyEncoder().tablePrefix(table.storage(), INDEX);
+  }
+
+  /// Takes the largest values out of a row, if it is too large for a shard.
+  public Split split(byte[] key, byte[] whole) {
+    if (whole.length <= StoredKey.VALUE_BYTES_MAX || table.temporary()) {
+      return new Split(whole, Map.of());
+    }
+    int least = shortestApart(whole);
+    Map<Pointer, ByteSource> apart = new LinkedHashMap<>();
+    ByteSink out = new ByteSink();
+    out.octet(RowCodec.FORMAT_WITH_VALUES_APART);
+    long last = 0;
+    for (StoredFields field = new StoredFields(whole);
+        field.id() != StoredFields.END;
+        field.next()) {
+      ByteSource bytes = field.payload();
+      if (field.kind() == RowCodec.BYTES && bytes.remaining() >= least) {
+        int length = (int) bytes.unsigned();
+        int column = (int) field.id();
+        Pointer pointer = new Pointer(column, length, name(key, column, bytes.copy()));
+        apart.put(pointer, bytes);
+        out.unsigned((field.id() - last) << 3 | RowCodec.APART);
+        out.unsigned(length);
+        out.bytes(pointer.name().array());
+        last = field.id();
+      } else {
+        last = field.copyTo(out, last);
+      }
+    }
+    if (out.length() > StoredKey.VALUE_BYTES_MAX) {
+      throw tooBig(table, out.length(), StoredKey.VALUE_BYTES_MAX);
+    }
+    return new Split(out.toBytes(), apart);
+  }
+
+  /// Returns the size of the shortest payload that has to go.
+  private static int shortestApart(byte[] whole) {
+    List<Integer> sizes = new ArrayList<>();
+    for (StoredFields field = new StoredFields(whole);
+        field.id() != StoredFields.END;
+        field.next()) {
+      sizes.add(field.payload().remaining());
+    }
+    sizes.sort(Comparator.reverseOrder());
+    int left = whole.length;
+    for (int size : sizes) {
+      left -= size;
+      if (left <= LEFT_BYTES) {
+        return Math.max(size, APART_BYTES_MIN);
+      }
+    }
+    return APART_BYTES_MIN;
+  }
+
+  /// Without the table's number, which a restore changes.
+  private static Bytes name(byte[] key, int column, ByteSource bytes) {
+    MessageDigest hash = EntryDigest.sha256();
+    hash.update(ByteBuffer.allocate(2 * Integer.BYTES).putInt(column).putInt(key.length).array());
+    hash.update(key, StoredKey.SQL_PREFIX_BYTES, key.length - StoredKey.SQL_PREFIX_BYTES);
+    while (bytes.remaining() > 0) {
+      hash.update(nextPiece(bytes));
+    }
+    return new Bytes(Arrays.copyOf(hash.digest(), NAME_BYTES));
+  }
+
+  private static byte[] nextPiece(ByteSource bytes) {
+    return bytes.slice(Math.min(PIECE_BYTES, bytes.remaining())).rest();
+  }
+
+  /// Returns where the values are that a stored row has apart, those of dropped columns too.
+  public static List<Pointer> pointers(byte[] row) {
+    if (!any(row)) {
+      return List.of();
+    }
+    List<Pointer> pointers = new ArrayList<>();
+    for (StoredFields field = new StoredFields(row); field.id() != StoredFields.END; field.next()) {
+      if (field.kind() == RowCodec.APART) {
+        ByteSource payload = field.payload();
+        pointers.add(
+            new Pointer((int) field.id(), (int) payload.unsigned(), new Bytes(payload.rest())));
+      }
+    }
+    return pointers;
+  }
+
+  /// Returns, by ordinal, where those of some columns are that a stored row has apart.
+  ///
+  /// @param slots by ordinal; -1 for a column that is not wanted
+  public Map<Integer, Pointer> among(byte[] row, int[] slots) {
+    Map<Integer, Pointer> wanted = new HashMap<>();
+    for (Pointer pointer : pointers(row)) {
+      int ordinal = codec.ordinal(pointer.column());
+      if (ordinal >= 0 && slots[ordinal] >= 0) {
+        wanted.put(ordinal, pointer);
+      }
+    }
+    return wanted;
+  }
+
+  /// Returns the keys of a value's pieces, which are all on one shard.
+  public List<byte[]> keys(Pointer value) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int piece = 0; piece < Math.ceilDiv(value.length(), PIECE_BYTES); piece++) {
+      KeyEncoder key = prefix(table);
+      key.appendBytes(value.name().array(), 0, NAME_BYTES, KeyOrder.ASC_NULLS_LAST);
+      int part = key.length() - StoredKey.SQL_PREFIX_BYTES;
+      keys.add(key.appendInt4(piece, KeyOrder.ASC_NULLS_LAST).distributedBy(0, part).toBytes());
+    }
+    return keys;
+  }
+
+  /// Writes a row, with the values that have come and without those that have gone.
+  ///
+  /// @param before what is stored under the same key; null for nothing
+  /// @throws SqlError 55000 if it would have values apart while the cluster is at an earlier level
+  /// @param keepsKeys whether it is an update that changes no key column
+  public void write(
+      byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
+    Split now = split(key, whole);
+    if (!now.apart().isEmpty() && !writes.mayHaveValuesApart()) {
+      throw CatalogLevel.tooLow()
+          .withDetail(
+              "A row of table \"%s\" has %d bytes; until then it may have %d."
+                  .formatted(table.name(), whole.length, StoredKey.VALUE_BYTES_MAX));
+    }
+    if (keepsKeys) {
+      writes.putKeepingKeys(key, now.row());
+    } else {
+      writes.put(key, now.row());
+    }
+    List<Pointer> old = before == null ? List.of() : pointers(before);
+    for (Pointer value : old) {
+      if (!now.apart().containsKey(value)) {
+        remove(value, writes);
+      }
+    }
+    now.apart()
+        .forEach((value, bytes) -> {
+          if (!old.contains(value)) {
+            keys(value).forEach(piece -> writes.derive(piece, nextPiece(bytes)));
+          }
+        });
+  }
+
+  /// Removes a row with its values.
+  public void remove(byte[] key, byte[] row, EntryWrites writes) {
+    writes.delete(key);
+    pointers(row).forEach(value -> remove(value, writes));
+  }
+
+  private void remove(Pointer value, EntryWrites writes) {
+    keys(value).forEach(piece -> writes.derive(piece, null));
+  }
+
+  /// Returns the value of a column.
+  ///
+  /// @param reader returns what is under keys, as of when the row was read
+  /// @throws SqlError 53200 if it is too large for this server, XX001 if a piece is missing
+  public Object read(
+      int ordinal, Pointer value, Function<List<byte[]>, List<byte @Nullable []>> reader) {
+    ValueLimit.require(value.length());
+    ByteBuffer bytes = ByteBuffer.allocate(value.length());
+    List<byte[]> keys = keys(value);
+    for (int from = 0; from < keys.size(); from += PIECES_AT_ONCE) {
+      for (byte[] piece :
+          reader.apply(keys.subList(from, Math.min(keys.size(), from + PIECES_AT_ONCE)))) {
+        if (piece == null || piece.length != Math.min(PIECE_BYTES, bytes.remaining())) {
+          throw new SqlError(
+              SqlState.DATA_CORRUPTED,
+              "a value of column \"%s\" of table \"%s\" is missing an out-of-line chunk"
+                  .formatted(table.columns().get(ordinal).name(), table.name()));
+        }
+        bytes.put(piece);
+      }
+    }
+    return ValueCodec.read(table.columns().get(ordinal).sqlType(), new ByteSource(bytes.array()));
+  }
+}

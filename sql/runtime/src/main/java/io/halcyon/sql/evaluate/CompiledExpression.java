@@ -1,0 +1,100 @@
+package io.halcyon.sql.evaluate;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BooleanVector;
+import io.halcyon.sql.value.Nulls;
+import io.halcyon.sql.value.Vector;
+import org.jspecify.annotations.Nullable;
+
+/// An expression made ready for evaluation over batches of a known width. Immutable.
+public final class CompiledExpression {
+  private final Node root;
+  private final Carrier carrier;
+  private final boolean computes;
+
+  private CompiledExpression(Node root, BoundExpression of) {
+    this.carrier = of.type().carrier();
+    this.computes =
+        !(of instanceof BoundExpression.Column || of instanceof BoundExpression.Constant);
+    this.root = root;
+  }
+
+  /// Compiles an expression.
+  ///
+  /// @param width how many columns the batches have
+  /// @throws io.halcyon.sql.error.SqlError if it calls what is not implemented (0A000)
+  public static CompiledExpression of(BoundExpression expression, int width) {
+    return new CompiledExpression(new Compiler(width).compile(expression), expression);
+  }
+
+  /// Compiles an expression, of which what is the same for all rows is worked out first.
+  public static CompiledExpression folded(
+      BoundExpression expression, int width, EvaluationContext context) {
+    return of(Folding.fold(expression, context), width);
+  }
+
+  /// Returns the value of an expression that looks at no columns.
+  public static @Nullable Object value(BoundExpression expression, EvaluationContext context) {
+    BoundExpression folded = Folding.fold(expression, context);
+    return folded instanceof BoundExpression.Constant constant
+        ? constant.value()
+        : of(folded, 0).evaluate(Batch.SINGLE_ROW, context).get(0);
+  }
+
+  /// Returns the values for all rows.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if a row fails
+  public Vector evaluate(Batch batch, EvaluationContext context) {
+    context.room().evaluating(batch);
+    return root.evaluate(batch, context);
+  }
+
+  /// Returns the values for the rows that pass, in their places. The others are not computed, so
+  /// cannot fail, and have any value.
+  ///
+  /// @param passes true for those that do; null for all
+  public Vector evaluate(Batch batch, @Nullable BooleanVector passes, EvaluationContext context) {
+    if (passes == null || !computes) {
+      return evaluate(batch, context);
+    }
+    int[] rows = new int[batch.size()];
+    int count = select(passes, rows);
+    if (count == 0) {
+      return Vector.repeat(carrier, null, batch.size());
+    }
+    int[] places = new int[batch.size()];
+    for (int i = 0; i < count; i++) {
+      places[rows[i]] = i;
+    }
+    return evaluate(batch.select(rows, count), context).select(places, places.length);
+  }
+
+  /// Returns the rows for which a condition is true; neither false nor unknown.
+  public Batch filter(Batch batch, EvaluationContext context) {
+    BooleanVector condition = (BooleanVector) evaluate(batch, context);
+    int[] rows = new int[batch.size()];
+    int count = select(condition, rows);
+    return count == batch.size() ? batch : batch.select(rows, count);
+  }
+
+  /// Fills `rows` with the rows that are true, and returns how many there are.
+  static int select(BooleanVector condition, int[] rows) {
+    boolean[] values = condition.values();
+    long[] nulls = condition.nulls();
+    int count = 0;
+    if (nulls == null) {
+      for (int row = 0; row < condition.size(); row++) {
+        rows[count] = row;
+        count += values[row] ? 1 : 0;
+      }
+      return count;
+    }
+    for (int row = 0; row < condition.size(); row++) {
+      rows[count] = row;
+      count += values[row] && !Nulls.isNull(nulls, row) ? 1 : 0;
+    }
+    return count;
+  }
+}

@@ -1,0 +1,67 @@
+package io.halcyon.sql.evaluate;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the first few of many rows, in an order: a top-N sort. Equal rows keep their order. Once
+/// there are enough, most rows cost one comparison, with the last of those that are kept.
+///
+/// Not thread-safe.
+public final class FirstRows {
+  private final List<OutputColumn> columns;
+  private final List<SortKey> keys;
+  private final List<Comparator<@Nullable Object>> orders;
+  private final int count;
+  private Batch kept;
+
+  /// @param keys columns of the rows
+  /// @param count how many rows are wanted
+  public FirstRows(List<OutputColumn> columns, List<SortKey> keys, int count) {
+    this.columns = columns;
+    this.keys = keys;
+    this.orders = keys.stream().map(RowOrder::values).toList();
+    this.count = count;
+    this.kept = Batches.nulls(columns, 0);
+  }
+
+  /// Takes rows in.
+  public void add(Batch rows) {
+    Batch better = kept.size() < count ? rows : beforeLast(rows);
+    if (better.size() > 0) {
+      kept = RowOrder.first(Batches.concat(List.of(kept, better), columns), keys, count);
+    }
+  }
+
+  private Batch beforeLast(Batch rows) {
+    int[] chosen = new int[rows.size()];
+    int found = 0;
+    if (count > 0) {
+      List<Vector> values = keyColumns(rows);
+      @Nullable Object[] last = new Batch(count, keyColumns(kept)).row(count - 1);
+      for (int row = 0; row < rows.size(); row++) {
+        int order = 0;
+        for (int i = 0; order == 0 && i < last.length; i++) {
+          order = orders.get(i).compare(values.get(i).get(row), last[i]);
+        }
+        if (order < 0) {
+          chosen[found++] = row;
+        }
+      }
+    }
+    return rows.select(chosen, found);
+  }
+
+  private List<Vector> keyColumns(Batch rows) {
+    return keys.stream().map(key -> rows.columns().get(RowOrder.column(key))).toList();
+  }
+
+  /// Returns the first of the rows so far, in their order.
+  public Batch rows() {
+    return kept;
+  }
+}

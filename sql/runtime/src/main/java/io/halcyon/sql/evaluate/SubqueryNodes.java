@@ -1,0 +1,76 @@
+package io.halcyon.sql.evaluate;
+
+import io.halcyon.sql.bound.BoundExpression.Subquery;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Queries within expressions, with a value for each row.
+final class SubqueryNodes {
+  private SubqueryNodes() {}
+
+  /// What was made of some rows.
+  private record Made(List<@Nullable Object[]> of, @Nullable Object value) {}
+
+  @SuppressWarnings("ReferenceEquality") // The same list, not one that looks alike.
+  static Node node(Subquery subquery) {
+    // Mostly the rows are the same for all batches, and an array of them may be long.
+    AtomicReference<@Nullable Made> last = new AtomicReference<>();
+    return (batch, context) -> {
+      VectorBuilder result = new VectorBuilder(subquery.type().carrier(), batch.size());
+      IntFunction<List<@Nullable Object[]>> rows =
+          context.subqueries().rows(subquery, batch, context);
+      // Not by the context's room, which takes each batch within a subquery for the next.
+      long bytes = 0;
+      for (int row = 0; row < batch.size(); row++) {
+        List<@Nullable Object[]> found = rows.apply(row);
+        Made made = last.get();
+        if (made == null || made.of() != found) {
+          made = new Made(found, value(subquery, found));
+          last.set(made);
+          // One answer alone was reserved for as rows.
+          bytes += row == 0 ? 0 : Footprint.ofOne(made.value());
+          ValueLimit.require(bytes);
+        }
+        result.add(made.value());
+      }
+      return result.build();
+    };
+  }
+
+  private static @Nullable Object value(Subquery subquery, List<@Nullable Object[]> rows) {
+    return switch (subquery.kind()) {
+      case EXISTS -> !rows.isEmpty();
+      case SCALAR -> {
+        if (rows.size() > 1) {
+          throw new SqlError(
+              SqlState.CARDINALITY_VIOLATION,
+              "more than one row returned by a subquery used as an expression");
+        }
+        yield rows.isEmpty() ? null : rows.getFirst()[0];
+      }
+      case ARRAY -> {
+        SqlType element = Types.elementOf(subquery.type());
+        @Nullable Object[] elements = new @Nullable Object[rows.size()];
+        for (int i = 0; i < elements.length; i++) {
+          elements[i] = rows.get(i)[0];
+        }
+        boolean joined =
+            !element.isArray() && subquery.query().columns().getFirst().type().isArray();
+        yield joined
+            ? SqlArray.ofArrays(element, Arrays.asList(elements))
+            : SqlArray.of(element, elements);
+      }
+    };
+  }
+}

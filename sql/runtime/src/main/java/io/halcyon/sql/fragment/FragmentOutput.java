@@ -1,0 +1,59 @@
+package io.halcyon.sql.fragment;
+
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.RowsCodec;
+import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// What a {@link FragmentRun} gives: batches of rows, or groups. If it has passed over rows with
+/// {@linkplain ValuesApart values apart}, `0 | length | their keys` comes first. Stateless.
+public final class FragmentOutput {
+  private FragmentOutput() {}
+
+  /// @param keys each behind its length
+  static byte[] of(ByteSink keys, ByteSink evaluated) {
+    if (keys.length() == 0) {
+      return evaluated.toBytes();
+    }
+    ByteSink out = new ByteSink();
+    out.unsigned(0);
+    out.unsigned(keys.length());
+    out.append(keys);
+    out.append(evaluated);
+    return out.toBytes();
+  }
+
+  /// Hands out the keys of the rows that were passed over, and returns what follows them.
+  public static ByteSource open(byte[] output, Consumer<byte[]> passedOver) {
+    ByteSource in = new ByteSource(output);
+    // No batch is empty, and nothing follows if there are no groups.
+    if (output.length > 1 && output[0] == 0) {
+      in.skip(1);
+      for (ByteSource keys = in.slice((int) in.unsigned()); keys.remaining() > 0; ) {
+        passedOver.accept(keys.slice((int) keys.unsigned()).rest());
+      }
+    }
+    return in;
+  }
+
+  /// Returns the rows, none of the batches empty.
+  public static List<Batch> rows(Fragment fragment, ByteSource in) {
+    List<Batch> batches = new ArrayList<>();
+    while (in.remaining() > 0) {
+      batches.add(RowsCodec.read(fragment.types(), in));
+    }
+    return batches;
+  }
+
+  /// Has groups taken in.
+  public static void groups(ByteSource in, GroupStates into) {
+    for (long left = in.unsigned(); left > 0; left--) {
+      StateCodec.readGroup(in, into);
+    }
+  }
+}

@@ -1,0 +1,407 @@
+package io.halcyon.sql.fragment;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.RowsCodec;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.encoding.EntryColumns;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.PackedColumn;
+import io.halcyon.sql.encoding.RowCodec;
+import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a {@link Fragment} over one page of entries, at the shard that holds them: gives it what
+/// {@link FragmentOutput} reads. The same kernels as at the router. Not thread-safe.
+public final class FragmentRun {
+  /// A page of rows ends once it is so large.
+  private static final int OUTPUT_BYTES = 512 << 10;
+
+  /// A page of groups ends once there are so many.
+  private static final int GROUPS_MAX = 50_000;
+
+  /// Or once what they were made of takes so much memory: keys and states may be as large.
+  private static final int GROUPED_BYTES_MAX = 8 << 20;
+
+  /// Of one batch, for its groups: with those of the batches before they fit into a message.
+  private static final int COMPUTED_BYTES_MAX = 6 << 20;
+
+  /// A batch ends early once its entries are so large, since a page ends only between batches.
+  private static final int BATCH_BYTES_MAX = 256 << 10;
+
+  /// To ask whether to go on costs a look at the clock, as much as a cheap function.
+  private static final int CALLS_UNASKED = 16;
+
+  /// Of what the joins of one batch add to a page.
+  private static final int JOINED_BYTES_MAX = 3 << 20;
+
+  /// About, of an encoded key or aggregate state.
+  private static final int GROUP_FIELD_BYTES = 16;
+
+  /// Up to so many groups, rows that add none are measured only by what states keep of them.
+  private static final int FEW_GROUPS = 64;
+
+  private final Fragment fragment;
+  private final byte[] layout;
+  private final EntryLayout entries;
+  private final EvaluationContext context;
+  private final List<CompiledExpression> conditions = new ArrayList<>();
+  private final List<SqlType> types;
+  private final Set<Integer> needed;
+  private final Set<Integer> outputs;
+  private final @Nullable JoinPipeline joins;
+  private final int[] slots;
+  private final VectorBuilder[] builders;
+  private final @Nullable GroupStates groups;
+  private final ByteSink out = new ByteSink();
+  private final @Nullable RankedPage ranked;
+  private final ByteSink passedOver = new ByteSink();
+  private long returnedRows;
+  private long groupedBytes;
+  private long keptBytes;
+
+  // Of the batch that is being read.
+  private final List<byte[]> withValuesApart = new ArrayList<>();
+  private int rows;
+  private int entryBytes;
+
+  // Of the batch that is being evaluated.
+  private long computedBytes;
+
+  private FragmentRun(Fragment fragment, byte[] layout, LocalEntries local, Runnable going) {
+    this.fragment = fragment;
+    this.layout = layout;
+    TableDescriptor table = fragment.table();
+    int width = table.columns().size();
+    this.entries =
+        new EntryLayout(
+            table,
+            java.util.Objects.requireNonNull(table.indexNumbered(fragment.index())),
+            new RowCodec(table, missing(table)));
+    this.context =
+        new EvaluationContext(
+            fragment.conditions().stream().allMatch(Repeatable::is)
+                ? SessionContext.FOR_TEXTS
+                : SessionContext.forTexts(),
+            List.of(),
+            (_, _, _) -> {
+              throw new IllegalStateException("no queries at shards");
+            },
+            List.of(),
+            new Room(going));
+    fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
+    this.types = fragment.types();
+    this.needed = needed(fragment);
+    this.outputs = outputs(fragment);
+    this.joins =
+        fragment.joins().isEmpty() ? null : new JoinPipeline(fragment, local, going, context);
+    this.slots = new int[width];
+    Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
+    this.builders = new VectorBuilder[width];
+    Fragment.Groups grouping = fragment.groups();
+    this.groups =
+        grouping == null
+            ? null
+            : new GroupStates(
+                grouping.keys(), grouping.aggregates(), fragment.rowTypes().size(), context);
+    if (groups != null) {
+      groups.within(new Room(going));
+    }
+    Ranking ranking = fragment.ranking();
+    this.ranked = ranking == null ? null : new RankedPage(ranking, types, width, context);
+  }
+
+  /// @param going called every few rows of a function that may be costly; throws to end the run
+  /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
+  public static FragmentRun of(byte[] fragment, LocalEntries local, Runnable going) {
+    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment), local, going);
+  }
+
+  /// Hands out the start and end of each range that it may read through {@link LocalEntries}.
+  public void forEachColocatedRange(BiConsumer<byte[], byte[]> taker) {
+    for (FragmentJoin join : fragment.joins()) {
+      if (join.right() instanceof FragmentJoin.Colocated range) {
+        taker.accept(range.start(), range.end());
+      }
+    }
+  }
+
+  EntryLayout entries() {
+    return entries;
+  }
+
+  private static @Nullable Object[] missing(TableDescriptor table) {
+    @Nullable Object[] missing = new @Nullable Object[table.columns().size()];
+    for (int i = 0; i < missing.length; i++) {
+      ColumnDescriptor column = table.columns().get(i);
+      String text = column.missing();
+      missing[i] =
+          text == null
+              ? null
+              : TextFormats.read(
+                  column.sqlType(), column.modifier(), text, SessionContext.FOR_TEXTS);
+    }
+    return missing;
+  }
+
+  /// Returns the table's columns that are returned or looked at.
+  static Set<Integer> needed(Fragment fragment) {
+    Set<Integer> needed = outputs(fragment);
+    List<BoundExpression> reading = new ArrayList<>(fragment.conditions());
+    for (FragmentJoin join : fragment.joins()) {
+      reading.addAll(join.step().leftKeys());
+      reading.addAll(join.step().residual());
+    }
+    reading.forEach(each -> BoundTrees.addColumns(each, needed));
+    needed.removeIf(column -> column >= fragment.table().columns().size());
+    return needed;
+  }
+
+  /// Returns the columns of the joined row that are returned, ranked or grouped.
+  private static Set<Integer> outputs(Fragment fragment) {
+    Set<Integer> needed = new HashSet<>(fragment.columns());
+    Ranking ranking = fragment.ranking();
+    if (ranking != null) {
+      ranking.expressions().forEach(key -> BoundTrees.addColumns(key, needed));
+    }
+    Fragment.Groups groups = fragment.groups();
+    if (groups != null) {
+      groups.keys().forEach(key -> BoundTrees.addColumns(key, needed));
+      for (BoundExpression.Aggregate aggregate : groups.aggregates()) {
+        BoundTrees.addColumns(aggregate, needed);
+      }
+    }
+    return needed;
+  }
+
+  /// Adds an entry to the batch; the arrays may be used for others afterwards.
+  ///
+  /// @return whether the batch may be longer
+  /// @throws io.halcyon.sql.error.SqlError if the entry is damaged
+  public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
+    if (entryBytes == 0) {
+      for (int ordinal = 0; ordinal < slots.length; ordinal++) {
+        if (slots[ordinal] >= 0) {
+          builders[ordinal] = new VectorBuilder(type(ordinal).carrier(), Batch.ROWS);
+        }
+      }
+    }
+    if (ValuesApart.any(value, valueOffset, valueLength)) {
+      withValuesApart.add(Arrays.copyOf(key, keyLength));
+    } else if (needed.isEmpty()) {
+      // Only counted; so these may also be the pieces of such values.
+      rows++;
+    } else {
+      ByteSource record = new ByteSource(value, valueOffset, valueOffset + valueLength);
+      entries.read(key, keyLength, record, slots, builders, rows++);
+    }
+    entryBytes += keyLength + valueLength;
+    int all = rows + withValuesApart.size();
+    return all < Batch.ROWS && entryBytes < BATCH_BYTES_MAX && all != rowsLeft();
+  }
+
+  /// Without conditions a page has just as many rows as were asked for: so a range is cut into
+  /// parts.
+  private long rowsLeft() {
+    return conditions.isEmpty() ? fragment.enough() - returnedRows : Long.MAX_VALUE;
+  }
+
+  /// Ends the batch, which has an entry at least; {@link #take} evaluates it.
+  public EntryColumns batch() {
+    @Nullable PackedColumn[] columns = new @Nullable PackedColumn[slots.length];
+    for (int ordinal : needed) {
+      columns[ordinal] = PackedColumn.of(builders[ordinal].build(rows));
+    }
+    EntryColumns batch = new EntryColumns(layout, rows, columns, withValuesApart);
+    withValuesApart.clear();
+    rows = 0;
+    entryBytes = 0;
+    return batch;
+  }
+
+  /// Returns whether a batch that another run has made can be taken next.
+  public boolean accepts(EntryColumns batch) {
+    if (!batch.hasLayout(layout) || batch.rows() + batch.passedOver().size() > rowsLeft()) {
+      return false;
+    }
+    for (int ordinal : needed) {
+      if (batch.column(ordinal) == null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private final class Room implements ValueRoom, GroupStates.Room {
+    private final Runnable going;
+    private int calls;
+
+    Room(Runnable going) {
+      this.going = going;
+    }
+
+    @Override
+    public boolean admits(@Nullable Object[] keys, int aggregates) {
+      return true;
+    }
+
+    @Override
+    public void grown(long bytes) {
+      keptBytes += bytes;
+    }
+
+    /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
+    /// does.
+    @Override
+    public void made(long bytes) {
+      computedBytes += bytes;
+      ValueLimit.require(computedBytes);
+    }
+
+    @Override
+    public void requireGoing() {
+      if (++calls % CALLS_UNASKED == 0) {
+        going.run();
+      }
+    }
+  }
+
+  private SqlType type(int ordinal) {
+    return fragment.table().columns().get(ordinal).sqlType();
+  }
+
+  /// Evaluates a batch of this run, or one that it {@link #accepts}.
+  ///
+  /// @return whether the page may be longer
+  /// @throws io.halcyon.sql.error.SqlError if an expression fails
+  public boolean take(EntryColumns read) {
+    for (byte[] key : read.passedOver()) {
+      passedOver.unsigned(key.length);
+      passedOver.bytes(key);
+      returnedRows++;
+    }
+    return (read.rows() == 0 || evaluate(read))
+        && passedOver.length() < OUTPUT_BYTES
+        && returnedRows < fragment.enough();
+  }
+
+  private boolean evaluate(EntryColumns read) {
+    Batch batch = filtered(read);
+    if (batch.size() == 0) {
+      return true;
+    }
+    if (joins == null) {
+      return emit(batch);
+    }
+    boolean more = true;
+    for (Batch joined : joins.join(batch, this::fitPage)) {
+      more &= emit(joined);
+    }
+    return more && joins.unjoinedBytes() < OUTPUT_BYTES;
+  }
+
+  private boolean fitPage(List<Batch> joined) {
+    long fields =
+        groups == null || groups.keys().isEmpty()
+            ? 0
+            : groups.keys().size() + groups.aggregates().size();
+    return joined.stream()
+            .mapToLong(batch ->
+                Footprint.of(only(batch, outputs)) + GROUP_FIELD_BYTES * fields * batch.size())
+            .sum()
+        <= JOINED_BYTES_MAX;
+  }
+
+  /// Returns the fragment's columns of the rows that meet its conditions.
+  Batch projected(EntryColumns read) {
+    return only(filtered(read), fragment.columns());
+  }
+
+  private Batch filtered(EntryColumns read) {
+    List<Vector> columns = new ArrayList<>(slots.length);
+    for (int ordinal = 0; ordinal < slots.length; ordinal++) {
+      PackedColumn column = slots[ordinal] < 0 ? null : read.column(ordinal);
+      columns.add(
+          column == null
+              ? Vector.repeat(type(ordinal).carrier(), null, read.rows())
+              : column.vector().get());
+    }
+    Batch batch = new Batch(read.rows(), columns);
+    computedBytes = 0;
+    for (CompiledExpression condition : conditions) {
+      if (batch.size() > 0) {
+        batch = condition.filter(batch, context);
+      }
+    }
+    return batch;
+  }
+
+  /// Adds rows to the page, and returns whether it may be longer.
+  private boolean emit(Batch batch) {
+    if (groups != null) {
+      computedBytes = 0;
+      int before = groups.size();
+      groups.take(batch);
+      if (groups.size() > Math.min(before, FEW_GROUPS)) {
+        groupedBytes += computedBytes + Footprint.of(only(batch, outputs));
+      }
+      // The router leaves no such groups to shards that it can foresee.
+      if (computedBytes > COMPUTED_BYTES_MAX) {
+        throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the groups of a shard")
+            .withHint(
+                "Group by smaller values, or read the rows from a subquery with OFFSET 0 to "
+                    + "prevent aggregate pushdown.");
+      }
+      return groups.size() < GROUPS_MAX
+          && (groups.size() <= 1 || Math.max(groupedBytes, keptBytes) < GROUPED_BYTES_MAX);
+    }
+    if (ranked != null) {
+      ranked.add(batch, only(batch, fragment.columns()));
+      return Footprint.of(ranked.rows()) < OUTPUT_BYTES;
+    }
+    RowsCodec.write(only(batch, fragment.columns()), types, out);
+    returnedRows += batch.size();
+    return out.length() < OUTPUT_BYTES;
+  }
+
+  private static Batch only(Batch rows, Collection<Integer> ordinals) {
+    return new Batch(rows.size(), ordinals.stream().map(rows.columns()::get).toList());
+  }
+
+  /// Returns what came of the batches that were taken.
+  public byte[] finish() {
+    if (groups != null) {
+      out.unsigned(groups.size());
+      groups.forEachPartial((keys, states) -> StateCodec.writeGroup(keys, states, out));
+    } else if (ranked != null && ranked.rows().size() > 0) {
+      RowsCodec.write(ranked.rows(), types, out);
+    }
+    return FragmentOutput.of(passedOver, joins == null ? out : joins.withHeader(out));
+  }
+}

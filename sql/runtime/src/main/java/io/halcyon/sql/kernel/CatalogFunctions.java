@@ -1,0 +1,355 @@
+package io.halcyon.sql.kernel;
+
+import io.halcyon.sql.context.RoutineText;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionServices.Measured;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.CatalogInquiry;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.SupportFunctions;
+import io.halcyon.sql.lexer.Keyword;
+import io.halcyon.sql.lexer.Keywords;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.AclText;
+import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What clients ask of the catalog besides its tables.
+final class CatalogFunctions {
+  private static final String CLASSES = "pg_class";
+
+  private CatalogFunctions() {}
+
+  static void define(KernelTable table) {
+    comments(table);
+    names(table);
+    table.any(
+        "pg_type_is_visible", (a, session) -> session.services().typeVisible((Long) of(a[0])));
+    table.oneIn(
+        "pg_function_is_visible",
+        (Long oid, SessionContext session) -> {
+          RoutineText own = session.services().routineText(oid);
+          return own == null || own.isVisible();
+        });
+    // All that there is of these is in pg_catalog.
+    for (String kind :
+        List.of(
+            "operator",
+            "opclass",
+            "opfamily",
+            "conversion",
+            "ts_config",
+            "ts_dict",
+            "ts_parser",
+            "ts_template")) {
+      table.any("pg_" + kind + "_is_visible", (_, _) -> true);
+    }
+    sizes(table);
+    table.any(
+        "bt_index_check",
+        (a, session) -> {
+          session.services().checkIndex((Long) of(a[0]));
+          // What returns void is an empty text.
+          return "";
+        });
+    SizeFunctions.define(table);
+    AclFunctions.define(table);
+    InformationSchemaFunctions.define(table);
+    inquiries(table);
+    table.any("PG_char_to_encoding", (a, _) -> encoding((String) of(a[0])));
+    ofFunction(table, "pg_get_function_result", RoutineText::result, CatalogFunctions::result);
+    ofFunction(
+        table,
+        "pg_get_function_arguments",
+        own -> own.arguments(true),
+        CatalogFunctions::arguments);
+    ofFunction(
+        table,
+        "pg_get_function_identity_arguments",
+        own -> own.arguments(false),
+        CatalogFunctions::arguments);
+    ofFunction(table, "pg_get_functiondef", RoutineText::definition, _ -> null);
+    // All bodies are kept as strings.
+    table.any("pg_get_function_sqlbody", (_, _) -> null);
+    table.any("pg_trigger_depth", (_, session) -> session.services().triggerDepth());
+    table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
+    table.any(
+        "pg_index_column_has_property",
+        (a, session) ->
+            session
+                .services()
+                .indexProperty((Long) of(a[0]), (Integer) of(a[1]), (String) of(a[2])));
+    for (String name : List.of("pg_get_triggerdef", "pg_get_triggerdef_ext")) {
+      table.any(
+          name,
+          (a, session) ->
+              session
+                  .services()
+                  .triggerDefinition((Long) of(a[0]), a.length > 1 && (Boolean) of(a[1])));
+    }
+    // A session's catalog has no other session's temporary schema, and no extended statistics.
+    table.any("pg_is_other_temp_schema", (_, _) -> false);
+    table.any("pg_statistics_obj_is_visible", (_, _) -> null);
+    table.any("pg_jit_available", (_, _) -> false);
+    // The default tablespace has no path.
+    table.any("pg_tablespace_location", (_, _) -> "");
+    table.rows("pg_get_keywords", (_, _) -> keywords());
+    table.rows("pg_available_extensions", (_, _) -> extensions());
+    table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
+
+    table.oneIn("pg_sequence_last_value", CatalogFunctions::lastValue);
+    table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
+    table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
+    table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  private static void inquiries(KernelTable table) {
+    for (CatalogInquiry inquiry : CatalogInquiry.values()) {
+      for (Function function : inquiry.overloads()) {
+        RowFunction call =
+            (a, session) ->
+                session
+                    .services()
+                    .inquire(inquiry, Arrays.stream(a).map(CatalogFunctions::of).toList(), session);
+        if (function.returnsSet()) {
+          table.rows(
+              function.implementation(), (a, session) -> (List<?>) of(call.apply(a, session)));
+        } else {
+          table.any(function.implementation(), call);
+        }
+      }
+    }
+  }
+
+  private static List<Object> extensions() {
+    return Arrays.stream(Extension.values())
+        .<Object>map(each -> new Object[] {each.sqlName(), each.version(), each.comment()})
+        .toList();
+  }
+
+  private static @Nullable Long lastValue(Long sequence, SessionContext session) {
+    SessionServices services = session.services();
+    SessionServices.SequencePosition position = services.sequencePosition(sequence);
+    if (!services.may(null, SessionServices.Asked.SEQUENCE, sequence, "select, usage")) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for sequence " + services.relationName(sequence));
+    }
+    return position.called() ? position.last() : null;
+  }
+
+  private static String roleName(Long oid, SessionContext session) {
+    String name = session.services().roleName(oid, session);
+    return name == null ? "unknown (OID=" + oid + ")" : name;
+  }
+
+  private static SqlArray defaultPrivileges(String kind, Long owner, SessionContext session) {
+    return SqlArray.of(
+        Objects.requireNonNull(Types.find("aclitem")),
+        AclText.ofNew(kind, roleName(owner, session)));
+  }
+
+  /// Returns the name and the value of each `name=value`.
+  private static List<Object> options(SqlArray options) {
+    List<Object> rows = new ArrayList<>();
+    for (Object option : options.elements()) {
+      if (!(option instanceof String text)) {
+        throw new SqlError(
+            SqlState.NULL_VALUE_NOT_ALLOWED, "null array element not allowed in this context");
+      }
+      rows.add(Arrays.copyOf(text.split("=", 2), 2, Object[].class));
+    }
+    return rows;
+  }
+
+  private static void sizes(KernelTable table) {
+    Map.of(
+            "pg_relation_size(regclass)", Measured.ITSELF,
+            "pg_table_size", Measured.ITSELF,
+            "pg_indexes_size", Measured.INDEXES,
+            "pg_total_relation_size", Measured.BOTH)
+        .forEach((name, what) ->
+            table.any(name, (a, session) -> session.services().bytesOf((Long) of(a[0]), what)));
+    table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
+    for (String name : List.of("pg_database_size_name", "pg_database_size_oid")) {
+      table.any(name, (a, session) -> session.services().databaseBytes(of(a[0])));
+    }
+  }
+
+  private static @Nullable Long forkBytes(Long relation, String fork, SessionContext session) {
+    if (!List.of("main", "fsm", "vm", "init").contains(fork)) {
+      throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "invalid fork name")
+          .withHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".");
+    }
+    Long bytes = session.services().bytesOf(relation, Measured.ITSELF);
+    return bytes == null || fork.equals("main") ? bytes : Long.valueOf(0);
+  }
+
+  private static void comments(KernelTable table) {
+    for (String name : List.of("obj_description(oid, name)", "shobj_description(oid, name)")) {
+      table.any(
+          name, (a, session) -> session.services().comment((Long) of(a[0]), (String) of(a[1]), 0));
+    }
+    table.any(
+        "obj_description(oid)",
+        (a, session) ->
+            Stream.of(
+                    CLASSES,
+                    "pg_type",
+                    "pg_proc",
+                    "pg_namespace",
+                    "pg_constraint",
+                    "pg_trigger",
+                    "pg_policy",
+                    "pg_extension")
+                .flatMap(catalog ->
+                    Stream.ofNullable(session.services().comment((Long) of(a[0]), catalog, 0)))
+                .findFirst()
+                .orElse(null));
+    table.any(
+        "col_description(oid, integer)",
+        (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, (Integer) of(a[1])));
+  }
+
+  private static void names(KernelTable table) {
+    for (String type :
+        List.of(
+            "regclass",
+            "regtype",
+            "regnamespace",
+            "regrole",
+            "regproc",
+            "regprocedure",
+            "regoper",
+            "regoperator")) {
+      SqlType target = Objects.requireNonNull(Types.find(type));
+      table.any("to_" + type, (a, session) -> orNull(target, (String) of(a[0]), session));
+    }
+    table.any(
+        "pg_get_serial_sequence",
+        (a, session) -> {
+          String name = (String) of(a[0]);
+          Long relation = session.services().relation(name);
+          if (relation == null) {
+            throw new SqlError(
+                SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(name));
+          }
+          return session.services().sequenceOf(relation, (String) of(a[1]));
+        });
+  }
+
+  /// Functions are strict where nothing else is said: none of their arguments is NULL.
+  private static Object of(@Nullable Object argument) {
+    return Objects.requireNonNull(argument);
+  }
+
+  /// Returns null instead of failing where there is no such object.
+  private static @Nullable Object orNull(SqlType type, String name, SessionContext session) {
+    try {
+      return TextFormats.read(type, -1, name, session);
+    } catch (SqlError e) {
+      if (e.sqlState().startsWith("42") || e.sqlState().equals(SqlState.INVALID_SCHEMA_NAME)) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private static int encoding(String name) {
+    Encoding found = Encoding.find(name);
+    return found == null ? -1 : found.number();
+  }
+
+  private static void ofFunction(
+      KernelTable table,
+      String name,
+      RowFunction.One<RoutineText> own,
+      RowFunction.One<Long> builtIn) {
+    table.oneIn(
+        name,
+        (Long oid, SessionContext session) -> {
+          RoutineText text = session.services().routineText(oid);
+          return text == null ? builtIn.apply(oid) : own.apply(text);
+        });
+  }
+
+  private static @Nullable String result(long oid) {
+    Function function = SupportFunctions.orCallable((int) oid);
+    if (function == null) {
+      return null;
+    }
+    return (function.returnsSet() ? "SETOF " : "") + function.result().displayName();
+  }
+
+  private static @Nullable String arguments(long oid) {
+    Function function = SupportFunctions.orCallable((int) oid);
+    if (function == null) {
+      return null;
+    }
+    List<String> arguments = new ArrayList<>();
+    for (int i = 0; i < function.arguments().size(); i++) {
+      List<String> names = function.argumentNames();
+      String name = i < names.size() && !names.get(i).isEmpty() ? names.get(i) + " " : "";
+      arguments.add(name + function.arguments().get(i).displayName());
+    }
+    return String.join(", ", arguments);
+  }
+
+  private static String typeNames(SqlArray types, SessionContext session) {
+    List<String> names = new ArrayList<>();
+    for (@Nullable Object oid : types.elements()) {
+      names.add(String.valueOf(session.services().typeName((Long) of(oid), -1)));
+    }
+    return String.join(", ", names);
+  }
+
+  private static List<@Nullable Object[]> keywords() {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (Keyword keyword : Keywords.all()) {
+      String code =
+          switch (keyword.kind()) {
+            case UNRESERVED -> "U";
+            case COLUMN_NAME -> "C";
+            case TYPE_OR_FUNCTION_NAME -> "T";
+            case RESERVED -> "R";
+          };
+      String meaning =
+          switch (keyword.kind()) {
+            case UNRESERVED -> "unreserved";
+            case COLUMN_NAME -> "unreserved (cannot be function or type name)";
+            case TYPE_OR_FUNCTION_NAME -> "reserved (can be function or type name)";
+            case RESERVED -> "reserved";
+          };
+      rows.add(
+          new @Nullable Object[] {
+            keyword.word(),
+            code,
+            keyword.bareLabel(),
+            meaning,
+            keyword.bareLabel() ? "can be bare label" : "requires AS"
+          });
+    }
+    return rows;
+  }
+
+  /// Returns the elements of an array, each with its number counted from 1.
+  private static List<@Nullable Object[]> numbered(SqlArray array) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (@Nullable Object element : array.elements()) {
+      rows.add(new @Nullable Object[] {element, rows.size() + 1});
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,214 @@
+package io.halcyon.sql.kernel;
+
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SnapshotName;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Interval;
+import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a session says of itself, and what is made at random.
+final class SessionFunctions {
+  private SessionFunctions() {}
+
+  static void define(KernelTable table) {
+
+    table.any("current_database", (_, session) -> session.database());
+    table.any("current_user", (_, session) -> session.user());
+    table.any("session_user", (_, session) -> Acting.of(session).sessionUser());
+    table.any(
+        "current_schema",
+        (_, session) -> {
+          List<String> path = existing(session);
+          return path.isEmpty() ? null : path.getFirst();
+        });
+    table.any(
+        "text_regclass",
+        (a, session) ->
+            TextFormats.read(
+                Objects.requireNonNull(Types.find("regclass")), -1, (String) of(a[0]), session));
+    table.any("pgsql_version", (_, _) -> "PostgreSQL 15.0 (Halcyon)");
+    table.vectors("nextval_oid", SessionFunctions::nextValues);
+    table.any("currval_oid", (a, session) -> session.services().currentValue((Long) of(a[0])));
+    table.any("lastval", (_, session) -> session.services().lastValue());
+    table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
+    table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
+    table.any("pg_export_snapshot", (_, session) -> SnapshotName.of(session.services().snapshot()));
+    table.any("pg_backend_pid", (_, session) -> session.services().processId());
+    table.any("pg_table_is_visible", (a, session) -> session.services().visible((Long) of(a[0])));
+    table.any("pg_get_expr", (a, _) -> a[0]);
+    table.any("pg_get_expr_ext", (a, _) -> a[0]);
+    table.any(
+        "pg_get_indexdef", (a, session) -> session.services().indexDefinition((Long) of(a[0]), 0));
+    table.any(
+        "pg_get_indexdef_ext",
+        (a, session) -> session.services().indexDefinition((Long) of(a[0]), (Integer) of(a[1])));
+    table.any(
+        "pg_get_constraintdef",
+        (a, session) -> session.services().constraintDefinition((Long) of(a[0])));
+    table.any(
+        "pg_get_constraintdef_ext",
+        (a, session) -> {
+          String text = session.services().constraintDefinition((Long) of(a[0]));
+          boolean pretty = Boolean.TRUE.equals(a[1]);
+          // Asked to be pretty, it is without what is not needed.
+          return pretty && text != null
+              ? text.replaceFirst("(?s)^CHECK \\((\\(.*\\))\\)( NOT VALID)?$", "CHECK $1$2")
+              : text;
+        });
+    for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
+      table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
+    }
+    for (String name : List.of("pg_get_viewdef_name", "pg_get_viewdef_name_ext")) {
+      table.any(
+          name,
+          (a, session) ->
+              session
+                  .services()
+                  .viewDefinition(
+                      (Long) TextFormats.read(Types.REGCLASS, -1, (String) of(a[0]), session),
+                      session));
+    }
+    table.any(
+        "pg_relation_is_updatable",
+        (a, session) -> session.services().updatable((Long) of(a[0]), (Boolean) of(a[1]), session));
+    table.any(
+        "pg_column_is_updatable",
+        (a, session) ->
+            session
+                .services()
+                .updatable((Long) of(a[0]), (Integer) of(a[1]), (Boolean) of(a[2]), session));
+    table.oneIn("pg_sleep", (Double seconds, SessionContext session) -> sleep(seconds, session));
+    table.oneIn(
+        "pg_sleep_for(interval)",
+        (Interval time, SessionContext session) ->
+            sleepUntil(
+                Timestamps.addZoned(session.services().nowMicros(), time, session.zone()),
+                session));
+    table.oneIn("pg_sleep_until(timestamp with time zone)", SessionFunctions::sleepUntil);
+    table.any(
+        "pg_client_encoding",
+        (_, session) ->
+            Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
+    table.any("getdatabaseencoding", (_, _) -> "UTF8");
+    table.any("pg_is_in_recovery", (_, _) -> false);
+    // There are no objects of these kinds.
+    for (String definition :
+        List.of(
+            "pg_get_statisticsobjdef",
+            "pg_get_statisticsobjdef_columns",
+            "pg_get_statisticsobjdef_expressions")) {
+      table.any(definition, (_, _) -> null);
+    }
+    table.any("pg_relation_is_publishable", (_, _) -> false);
+    table.any(
+        "PG_encoding_to_char", (a, _) -> Objects.toString(Encoding.find((Integer) of(a[0])), ""));
+    table.any(
+        "current_schemas",
+        (a, session) -> {
+          List<String> path = existing(session);
+          if (Boolean.TRUE.equals(a[0]) && !path.contains("pg_catalog")) {
+            path.addFirst("pg_catalog");
+          }
+          return SqlArray.of(Types.NAME, path);
+        });
+    table.any(
+        "show_config_by_name",
+        (a, session) -> {
+          String name = (String) of(a[0]);
+          String value = session.services().setting(name);
+          if (value == null) {
+            throw new SqlError(
+                SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
+          }
+          return session.services().shownSetting(name, value);
+        });
+    table.any(
+        "set_config_by_name",
+        (a, session) -> {
+          if (!(a[0] instanceof String name)) {
+            throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
+          }
+          return session.services().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
+        });
+    table.any(
+        "show_config_by_name_missing_ok",
+        (a, session) -> {
+          String name = (String) of(a[0]);
+          String value = session.services().setting(name);
+          return value == null ? null : session.services().shownSetting(name, value);
+        });
+    table.any(
+        "format_type",
+        (a, session) -> {
+          if (!(a[0] instanceof Long oid)) {
+            return null;
+          }
+          @Nullable SqlType type = Types.find(oid.intValue());
+          if (type != null && a[1] == null && !Extension.has(type)) {
+            return type.displayName();
+          }
+          int modifier = a[1] instanceof Integer given ? given : -1;
+          @Nullable String name = session.services().typeName(oid, modifier);
+          return name != null ? name : oid == 0 ? "-" : "???";
+        });
+  }
+
+  private static String sleep(double seconds, SessionContext session) {
+    session.services().sleep(seconds);
+    // What returns void is an empty text.
+    return "";
+  }
+
+  private static String sleepUntil(Long micros, SessionContext session) {
+    // Not as whole numbers: infinity is the greatest of them.
+    return sleep((micros.doubleValue() - (double) session.services().nowMicros()) / 1e6, session);
+  }
+
+  /// Returns the schemas of the search path that there are.
+  private static List<String> existing(SessionContext session) {
+    return new ArrayList<>(
+        session.searchPath().stream().filter(session.services()::searches).toList());
+  }
+
+  /// The functions are strict: none of their arguments is NULL.
+  private static Object of(@Nullable Object argument) {
+    return Objects.requireNonNull(argument);
+  }
+
+  private static Object set(
+      SessionContext session, @Nullable Object sequence, @Nullable Object value, boolean called) {
+    session.services().setValue((Long) of(sequence), (Long) of(value), called);
+    return of(value);
+  }
+
+  /// Values are stored when they are taken, so rows that follow each other take theirs together.
+  private static Vector nextValues(Vector[] arguments, int rows, SessionContext session) {
+    VectorBuilder values = new VectorBuilder(Carrier.LONG, rows);
+    for (int from = 0, to = 0; from < rows; from = to) {
+      Object sequence = arguments[0].get(from);
+      while (to < rows && Objects.equals(arguments[0].get(to), sequence)) {
+        to++;
+      }
+      long[] taken =
+          sequence == null ? null : session.services().nextValues((Long) sequence, to - from);
+      for (int i = 0; i < to - from; i++) {
+        values.add(taken == null ? null : taken[i]);
+      }
+    }
+    return values.build();
+  }
+}

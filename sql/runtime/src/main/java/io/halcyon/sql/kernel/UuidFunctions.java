@@ -1,0 +1,71 @@
+package io.halcyon.sql.kernel;
+
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.UUID;
+
+/// `gen_random_uuid`, and what the extension `uuid-ossp` has (RFC 9562, section 5).
+final class UuidFunctions {
+  private static final int BYTES = 16;
+
+  /// From 1582-10-15, where the time of version 1 begins, to 1970.
+  private static final long GREGORIAN_SECONDS = 12_219_292_800L;
+
+  /// Says that a node is no network card's address.
+  private static final long MULTICAST = 1L << 40;
+
+  private UuidFunctions() {}
+
+  static void define(KernelTable table) {
+    table.vectors("gen_random_uuid", (_, rows, _) -> random(rows));
+    table.any("uuid_generate_v1mc", (_, session) -> ofTime(session));
+    table.two("uuid_generate_v3", (UUID space, String name) -> ofName(3, "MD5", space, name));
+    table.two("uuid_generate_v5", (UUID space, String name) -> ofName(5, "SHA-1", space, name));
+    table.any("uuid_nil", (_, _) -> new UUID(0, 0));
+    for (var space : Map.of("dns", 0, "url", 1, "oid", 2, "x500", 4).entrySet()) {
+      UUID id =
+          UUID.fromString("6ba7b81%d-9dad-11d1-80b4-00c04fd430c8".formatted(space.getValue()));
+      table.any("uuid_ns_" + space.getKey(), (_, _) -> id);
+    }
+  }
+
+  /// Not by the session's generator: applications hand these out as secrets, and one must not tell
+  /// of the next.
+  private static Vector random(int rows) {
+    ByteBuffer bits = ByteBuffer.wrap(Randomness.secret(rows * BYTES));
+    VectorBuilder values = new VectorBuilder(Carrier.OBJECT, rows);
+    for (int row = 0; row < rows; row++) {
+      values.add(versioned(4, bits.getLong(), bits.getLong()));
+    }
+    return values.build();
+  }
+
+  private static UUID ofTime(SessionContext session) {
+    long begins = (GREGORIAN_SECONDS + Calendar.EPOCH_SECONDS) * Calendar.MICROS_PER_SECOND;
+    long ticks = (begins + session.services().nowMicros()) * 10;
+    long high = (ticks << 32) | ((ticks >>> 16) & 0xffff_0000L) | (ticks >>> 48);
+    return versioned(1, high, Randomness.identity() | MULTICAST);
+  }
+
+  private static UUID ofName(int version, String algorithm, UUID space, String name) {
+    byte[] text = name.getBytes(StandardCharsets.UTF_8);
+    ByteBuffer both =
+        ByteBuffer.allocate(BYTES + text.length)
+            .putLong(space.getMostSignificantBits())
+            .putLong(space.getLeastSignificantBits())
+            .put(text);
+    ByteBuffer hash = ByteBuffer.wrap(DigestFunctions.digest(algorithm, both.array()));
+    return versioned(version, hash.getLong(), hash.getLong());
+  }
+
+  private static UUID versioned(long version, long high, long low) {
+    return new UUID((high & ~0xf000L) | (version << 12), (low & (-1L >>> 2)) | Long.MIN_VALUE);
+  }
+}

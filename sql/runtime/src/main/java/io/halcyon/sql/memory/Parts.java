@@ -1,0 +1,96 @@
+package io.halcyon.sql.memory;
+
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Rows in files, parted by a hash, so that equal ones come into the same part. Each level goes by
+/// other bits of the hash: what was parted can be parted again. Owned by one thread.
+public final class Parts {
+  public static final int COUNT = 16;
+
+  /// No part: the row is left out.
+  public static final int NONE = -1;
+
+  /// How often rows are parted, at most, where parting again must help: the hash has no more bits.
+  public static final int LEVELS_MAX = 7;
+
+  private static final int BITS = 4;
+
+  private final OperatorMemory memory;
+  private final List<SqlType> types;
+  private final @Nullable SpillFile[] files = new @Nullable SpillFile[COUNT];
+  private final long[] rows = new long[COUNT];
+  private long all;
+
+  public Parts(OperatorMemory memory, List<SqlType> types) {
+    this.memory = memory;
+    this.types = types;
+  }
+
+  /// Returns the part that rows of a hash come into.
+  public int of(int hash) {
+    int mixed = (hash ^ hash >>> 16) * 0x85ebca6b;
+    mixed = (mixed ^ mixed >>> 13) * 0xc2b2ae35;
+    mixed ^= mixed >>> 16;
+    return Integer.rotateRight(mixed, BITS * memory.level()) & COUNT - 1;
+  }
+
+  /// Writes rows.
+  ///
+  /// @param parts of each row, or {@link #NONE}
+  public void add(Batch batch, int[] parts) {
+    int[] counts = new int[COUNT];
+    for (int row = 0; row < batch.size(); row++) {
+      if (parts[row] != NONE) {
+        counts[parts[row]]++;
+      }
+    }
+    for (int part = 0; part < COUNT; part++) {
+      if (counts[part] > 0) {
+        int[] chosen = new int[counts[part]];
+        int count = 0;
+        for (int row = 0; row < batch.size(); row++) {
+          if (parts[row] == part) {
+            chosen[count++] = row;
+          }
+        }
+        file(part).write(batch.select(chosen, count));
+        rows[part] += count;
+        all += count;
+      }
+    }
+  }
+
+  private SpillFile file(int part) {
+    SpillFile file = files[part];
+    if (file == null) {
+      file = memory.file(types);
+      files[part] = file;
+    }
+    return file;
+  }
+
+  /// Returns how often a part's rows have been parted. If nearly all have come into it, most are
+  /// equal, and to part them again would not help: that is {@link #LEVELS_MAX}.
+  public int levelOf(int part) {
+    boolean helped = rows[part] < all - all / 8;
+    return helped ? memory.level() + 1 : LEVELS_MAX;
+  }
+
+  /// Returns a part's rows, in the order in which they came.
+  public BatchSource read(int part) {
+    SpillFile file = files[part];
+    return file == null ? BatchSource.ofAll(List::of) : file.read();
+  }
+
+  /// Gives back the space of a part that is done with.
+  public void drop(int part) {
+    SpillFile file = files[part];
+    if (file != null) {
+      file.close();
+    }
+  }
+}

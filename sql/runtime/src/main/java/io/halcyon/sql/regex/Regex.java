@@ -1,0 +1,106 @@
+package io.halcyon.sql.regex;
+
+import io.halcyon.sql.error.ValueLimit;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A compiled regular expression: the entrance of the package. Immutable and safe for use by many
+/// threads.
+public final class Regex {
+  private static final int CACHE_MAX = 64;
+
+  private static final ThreadLocal<Map<Key, Regex>> CACHE =
+      ThreadLocal.withInitial(() ->
+          new LinkedHashMap<>(CACHE_MAX, 0.75f, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Key, Regex> eldest) {
+              return size() > CACHE_MAX;
+            }
+          });
+
+  private final CapturePlan plan;
+  private final int captures;
+  private final boolean ignoreCase;
+  private final Automaton automaton;
+  private final PartAutomata parts = new PartAutomata();
+
+  /// What a compiled expression is kept by.
+  private record Key(String expression, RegexFlags flags) {}
+
+  private Regex(String expression, RegexFlags flags) {
+    ValueLimit.requireParts(expression.length());
+    RegexParser parser = new RegexParser(expression, flags);
+    Node root = parser.parse();
+    captures = parser.captures();
+    ignoreCase = parser.flags().ignoreCase();
+    automaton = Automaton.forward(root);
+    plan = CapturePlan.of(root);
+  }
+
+  /// Returns the compiled form of an expression, one compiled before if it can be had.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if it is none (2201B)
+  public static Regex of(String expression, RegexFlags flags) {
+    return CACHE
+        .get()
+        .computeIfAbsent(
+            new Key(expression, flags), key -> new Regex(key.expression(), key.flags()));
+  }
+
+  /// Where a match is, in characters.
+  ///
+  /// @param starts of the match (0) and its captures; -1 where one took no part
+  public record Match(int[] starts, int[] ends) {
+    public int start() {
+      return starts[0];
+    }
+
+    public int end() {
+      return ends[0];
+    }
+
+    /// Returns the text of a capture, or null if it took no part.
+    public @Nullable String group(int[] text, int number) {
+      return starts[number] < 0
+          ? null
+          : new String(text, starts[number], ends[number] - starts[number]);
+    }
+  }
+
+  public int captures() {
+    return captures;
+  }
+
+  /// Returns whether there is a match anywhere.
+  public boolean isIn(String text) {
+    int[] characters = text.codePoints().toArray();
+    return plan.references()
+        ? find(characters, 0) != null
+        : new Simulation(automaton, characters, new StepBudget()).findsAny(0);
+  }
+
+  /// Returns the first match from a character on, or null.
+  public @Nullable Match find(int[] text, int from) {
+    StepBudget budget = new StepBudget();
+    Simulation simulation = new Simulation(automaton, text, budget);
+    Captures groups = new Captures(parts, captures, text, ignoreCase, budget);
+    for (int start = from; start <= text.length; start++) {
+      if (plan.references()) {
+        Candidates ends =
+            new Candidates(0, start, simulation.lengths(start, text.length), plan.greed());
+        for (int end = ends.next(); end >= 0; end = ends.next()) {
+          if (groups.assign(plan, start, end)) {
+            return groups.match(start, end);
+          }
+        }
+      } else {
+        int end = simulation.end(start, text.length, plan.greed() == Greed.SHORTEST);
+        if (end >= 0 && groups.assign(plan, start, end)) {
+          return groups.match(start, end);
+        }
+      }
+    }
+    return null;
+  }
+}

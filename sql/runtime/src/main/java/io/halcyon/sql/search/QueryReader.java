@@ -1,0 +1,192 @@
+package io.halcyon.sql.search;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.SearchScanner;
+import io.halcyon.sql.value.TsQuery;
+import io.halcyon.sql.value.TsQuery.Joint;
+import io.halcyon.sql.value.TsQuery.Term;
+import io.halcyon.sql.value.TsVector;
+import org.jspecify.annotations.Nullable;
+
+/// Makes queries of texts, in the four ways of section 12.3.2 of PostgreSQL's manual, and as they
+/// are written down. Serves one text.
+public final class QueryReader {
+  private static final String OPERATORS = "!&|()<";
+  private static final int DEPTH_MAX = 200;
+
+  private final SearchScanner in;
+  private final @Nullable Configuration configuration;
+  private int depth;
+
+  private QueryReader(String text, @Nullable Configuration configuration) {
+    this.in = new SearchScanner(text, "tsquery");
+    this.configuration = configuration;
+  }
+
+  /// Reads one with operators.
+  ///
+  /// @param configuration makes lexemes of its words; null if they are such
+  /// @throws SqlError 42601 if it is none
+  public static TsQuery read(String text, @Nullable Configuration configuration) {
+    QueryReader reader = new QueryReader(text, configuration);
+    if (!reader.in.hasMore()) {
+      return new TsQuery.Empty();
+    }
+    Gapped query = reader.alternatives();
+    if (reader.in.hasMore()) {
+      throw reader.in.malformed();
+    }
+    return query.query();
+  }
+
+  /// Returns the query for all words of a text, or for these as a phrase.
+  public static TsQuery words(String text, Configuration configuration, Joint joint) {
+    return words(new Term(text, false, 0), configuration, joint).query();
+  }
+
+  private static Gapped words(Term written, Configuration configuration, Joint joint) {
+    TsQuery[] query = {new TsQuery.Empty()};
+    int[] last = {0};
+    var _ =
+        configuration.lexemes(
+            written.lexeme(),
+            (lexeme, position) -> {
+              Term term = new Term(lexeme, written.prefix(), written.weights());
+              int distance = Math.min(TsQuery.DISTANCE_MAX, position - last[0]);
+              query[0] = query[0].joined(joint, distance, term);
+              last[0] = position;
+            });
+    return Gapped.of(query[0]);
+  }
+
+  private Gapped alternatives() {
+    Gapped query = conjuncts();
+    while (in.hasMore() && in.take('|')) {
+      query = query.joined(Joint.OR, 0, conjuncts());
+    }
+    return query;
+  }
+
+  private Gapped conjuncts() {
+    Gapped query = phrase();
+    while (in.hasMore() && in.take('&')) {
+      query = query.joined(Joint.AND, 0, phrase());
+    }
+    return query;
+  }
+
+  private Gapped phrase() {
+    Gapped query = operand();
+    while (in.hasMore() && in.take('<')) {
+      int distance = in.take('-') ? 1 : in.number();
+      if (!in.take('>')) {
+        throw in.malformed();
+      }
+      query = query.joined(Joint.PHRASE, TsQuery.requireDistance(distance), operand());
+    }
+    return query;
+  }
+
+  private Gapped operand() {
+    if (!in.hasMore()) {
+      throw in.wrong("no operand");
+    }
+    if (++depth > DEPTH_MAX) {
+      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "tsquery is nested too deeply");
+    }
+    Gapped operand;
+    if (in.take('!')) {
+      operand = operand().not();
+    } else if (in.take('(')) {
+      operand = alternatives();
+      if (!in.hasMore() || !in.take(')')) {
+        throw in.malformed();
+      }
+    } else {
+      operand = term();
+    }
+    depth--;
+    return operand;
+  }
+
+  private Gapped term() {
+    if (in.peek() == ':') {
+      throw in.malformed();
+    }
+    String text = in.lexeme(OPERATORS);
+    boolean prefix = false;
+    int weights = 0;
+    if (in.take(':')) {
+      for (char mark : in.upTo(each -> each != '*' && TsVector.weight(each) < 0).toCharArray()) {
+        prefix |= mark == '*';
+        weights |= mark == '*' ? 0 : 1 << TsVector.weight(mark);
+      }
+    }
+    Term term = new Term(text, prefix, weights);
+    if (configuration != null) {
+      return words(term, configuration, Joint.PHRASE);
+    }
+    var _ = TsVector.requireShort(text);
+    return Gapped.of(term);
+  }
+
+  /// Reads what people type into a search field: words, "phrases", `or`, and `-` for not. No text
+  /// is malformed.
+  public static TsQuery web(String text, Configuration configuration) {
+    SearchScanner in = new SearchScanner(text, "tsquery");
+    TsQuery any = new TsQuery.Empty();
+    TsQuery all = new TsQuery.Empty();
+    while (in.hasMore()) {
+      all = all.joined(Joint.AND, 0, webOperand(in, configuration));
+      while (in.hasMore() && OPERATORS.indexOf(in.peek()) >= 0) {
+        in.skip(1);
+      }
+      if (isOr(in)) {
+        in.skip(2);
+        any = any.joined(Joint.OR, 0, all);
+        all = new TsQuery.Empty();
+      }
+    }
+    return any.joined(Joint.OR, 0, all);
+  }
+
+  private static TsQuery webOperand(SearchScanner in, Configuration configuration) {
+    int negations = 0;
+    while (in.hasMore() && (in.peek() == '-' || OPERATORS.indexOf(in.peek()) >= 0)) {
+      negations += in.peek() == '-' ? 1 : 0;
+      in.skip(1);
+    }
+    String text;
+    if (in.take('"')) {
+      text = in.upTo(each -> each == '"');
+      var _ = in.take('"');
+    } else {
+      var _ = in.take(':');
+      text =
+          in.upTo(each -> Character.isWhitespace(each) || (OPERATORS + "\":").indexOf(each) >= 0);
+    }
+    TsQuery operand = words(text, configuration, Joint.PHRASE);
+    for (int i = 0; i < Math.min(negations, 2 + negations % 2); i++) {
+      operand = operand.not();
+    }
+    return operand;
+  }
+
+  /// It is a word like others unless something follows.
+  private static boolean isOr(SearchScanner in) {
+    char next = in.peek(2);
+    if (Character.toLowerCase(in.peek()) != 'o'
+        || Character.toLowerCase(in.peek(1)) != 'r'
+        || next == '-'
+        || next == '_'
+        || Character.isLetterOrDigit(next)) {
+      return false;
+    }
+    int ahead = 3;
+    while (Character.isWhitespace(in.peek(ahead))) {
+      ahead++;
+    }
+    return in.peek(ahead) != SearchScanner.END;
+  }
+}

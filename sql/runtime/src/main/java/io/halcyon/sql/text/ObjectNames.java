@@ -1,0 +1,203 @@
+package io.halcyon.sql.text;
+
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.context.RoutineText;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.SupportFunctions;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.text.scalar.IntegerText;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Text of OIDs that stand for objects: `regclass`, `regtype` and their kin. Stateless.
+final class ObjectNames {
+
+  private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
+
+  private ObjectNames() {}
+
+  /// Returns the OID that a text means.
+  ///
+  /// @throws SqlError if there is no such object
+  static Long read(SqlType type, String text, SessionContext session) {
+    if (type.equals(Types.OID) || (!text.isEmpty() && text.chars().allMatch(ObjectNames::digit))) {
+      return IntegerText.readOid(text);
+    }
+    if (text.equals("-")) {
+      return 0L;
+    }
+    return switch (type.name()) {
+      case "regclass" ->
+          found(session.services().relation(text), SqlState.UNDEFINED_TABLE, "relation", text);
+      case "regtype" -> found(typeNamed(text, session), SqlState.UNDEFINED_OBJECT, "type", text);
+      case "regnamespace" ->
+          found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
+      case "regrole" ->
+          found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
+      case "regconfig" -> Configuration.named(text).oid();
+      case "regdictionary" ->
+          found(
+              Unaccent.dictionary(text), SqlState.UNDEFINED_OBJECT, "text search dictionary", text);
+      case "regproc" -> function(text, session);
+      case "regprocedure" -> procedure(text, session);
+      case "regoper" -> OperatorNames.bySymbol(text);
+      case "regoperator" -> OperatorNames.bySignature(text, session);
+      default -> throw SqlError.unsupported("a name of type " + type);
+    };
+  }
+
+  private static boolean digit(int character) {
+    return character >= '0' && character <= '9';
+  }
+
+  private static Long found(@Nullable Long oid, String state, String kind, String text) {
+    if (oid == null) {
+      throw new SqlError(state, "%s \"%s\" does not exist".formatted(kind, text));
+    }
+    return oid;
+  }
+
+  private static @Nullable Long typeNamed(String text, SessionContext session) {
+    String name = text.strip();
+    for (SqlType type : Types.all()) {
+      if (type.displayName().equals(name) || type.name().equals(name)) {
+        return (long) type.oid();
+      }
+    }
+    return session.services().type(name);
+  }
+
+  /// Returns the OID of the only function of a name.
+  private static Long function(String text, SessionContext session) {
+    String name = text.startsWith("pg_catalog.") ? text.substring(11) : text;
+
+    List<Integer> found = own(text, session).stream().map(FunctionDescriptor::id).toList();
+    found =
+        found.isEmpty()
+            ? SupportFunctions.orCallable(name).stream().map(Function::id).toList()
+            : found;
+    if (found.size() == 1) {
+      return (long) found.getFirst();
+    }
+    throw found.isEmpty()
+        ? new SqlError(SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist")
+        : new SqlError(
+            SqlState.AMBIGUOUS_FUNCTION, "more than one function named \"" + text + "\"");
+  }
+
+  private static List<FunctionDescriptor> own(String name, SessionContext session) {
+    CatalogView seen = session.services().seen();
+    return seen == null ? List.of() : seen.madeFunctions(QuotedName.parts(name.strip()));
+  }
+
+  /// Returns the OID of the function that `name(types)` means.
+  private static Long procedure(String text, SessionContext session) {
+    Matcher parts = SIGNATURE.matcher(text);
+    if (!parts.matches()) {
+      String missing = text.contains("(") ? "right" : "left";
+      throw new SqlError(
+          SqlState.INVALID_TEXT_REPRESENTATION, "expected a %s parenthesis".formatted(missing));
+    }
+    List<Long> arguments = new ArrayList<>();
+    if (!parts.group(2).isBlank()) {
+      for (String argument : parts.group(2).split(",", -1)) {
+        arguments.add(read(Types.REGTYPE, argument.strip(), session));
+      }
+    }
+    String name = QuotedName.parts(parts.group(1).strip()).getLast();
+
+    for (FunctionDescriptor function : own(parts.group(1), session)) {
+      if (function.argumentTypes().stream().map(Integer::longValue).toList().equals(arguments)) {
+        return (long) function.id();
+      }
+    }
+    for (Function function : SupportFunctions.orCallable(name)) {
+      if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
+        return (long) function.id();
+      }
+    }
+    return found(null, SqlState.UNDEFINED_FUNCTION, "function", text);
+  }
+
+  private static @Nullable String signature(long oid, SessionContext session) {
+
+    Function function = SupportFunctions.orCallable((int) oid);
+    return function == null
+        ? null
+        : function.arguments().stream()
+            .map(type -> typeName(type.oid(), session))
+            .collect(
+                Collectors.joining(
+                    ",", name(function, QuotedName.of(function.name()), session) + "(", ")"));
+  }
+
+  /// Returns the name of an object; its number if there is none.
+  static String write(SqlType type, long oid, SessionContext session) {
+    @Nullable String name =
+        switch (type.name()) {
+          case "regclass" -> session.services().relationName(oid);
+          case "regtype" -> typeName(oid, session);
+          case "regnamespace" -> session.services().schemaName(oid);
+          case "regrole" -> roleName(oid, session);
+          case "regoper" -> OperatorNames.symbol(oid);
+          case "regoperator" -> OperatorNames.signature(oid);
+          case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
+          case "regdictionary" -> oid == Unaccent.DICTIONARY ? "unaccent" : null;
+          case "regproc" -> {
+            RoutineText own = session.services().routineText(oid);
+            yield own == null ? functionName(oid, session) : own.name();
+          }
+          case "regprocedure" -> {
+            RoutineText own = session.services().routineText(oid);
+            yield own == null ? signature(oid, session) : own.signature();
+          }
+          default -> Long.toString(oid);
+        };
+    return name == null ? (oid == 0 ? "-" : Long.toString(oid)) : name;
+  }
+
+  private static @Nullable String roleName(long oid, SessionContext session) {
+    String name = session.services().roleName(oid, session);
+    return name == null ? null : QuotedName.of(name);
+  }
+
+  private static @Nullable String typeName(long oid, SessionContext session) {
+    @Nullable SqlType builtIn = Types.find((int) oid);
+    return builtIn == null || Extension.has(builtIn)
+        ? session.services().typeName(oid, -1)
+        : builtIn.displayName();
+  }
+
+  private static @Nullable String functionName(long oid, SessionContext session) {
+
+    @Nullable Function function = SupportFunctions.orCallable((int) oid);
+    if (function == null) {
+      return null;
+    }
+    boolean overloaded = Functions.named(function.name()).size() > 1;
+    return name(function, (overloaded ? "pg_catalog." : "") + function.name(), session);
+  }
+
+  /// @param plain what it is called if it is of no extension
+  private static String name(Function function, String plain, SessionContext session) {
+    Extension extension = Extension.of(function);
+    String name =
+        extension == null
+            ? null
+            : session.services().extensionObjectName(extension, function.name());
+    return name == null ? plain : name;
+  }
+}

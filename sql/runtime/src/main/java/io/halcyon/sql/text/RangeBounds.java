@@ -1,0 +1,60 @@
+package io.halcyon.sql.text;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.RangeType;
+import io.halcyon.sql.value.Cut;
+import io.halcyon.sql.value.Range;
+
+/// Makes ranges of the bounds that users give. Stateless.
+public final class RangeBounds {
+
+  private RangeBounds() {}
+
+  /// Returns a range in its canonical form.
+  ///
+  /// @throws SqlError 22000 if the bounds are the wrong way round, 22003 or 22008 if one has no
+  ///   successor
+  public static Range range(RangeType type, Cut lower, Cut upper) {
+    Object from = lower.value();
+    Object to = upper.value();
+    if (from != null && to != null && Cut.compare(from, to) > 0) {
+      throw new SqlError(
+          SqlState.DATA_EXCEPTION,
+          "range lower bound must be less than or equal to range upper bound");
+    }
+    return lower.isBelow(upper)
+        ? Range.between(canonical(type, lower), canonical(type, upper))
+        : Range.EMPTY;
+  }
+
+  /// Just above a discrete value is just below the next.
+  private static Cut canonical(RangeType type, Cut cut) {
+    Object value = cut.value();
+    if (value == null || !cut.above()) {
+      return cut;
+    }
+    return switch (type) {
+      case INT4 -> new Cut((int) next((Integer) value, Integer.MAX_VALUE, "integer"), false);
+      case INT8 -> new Cut(next((Long) value, Long.MAX_VALUE, "bigint"), false);
+      case DATE ->
+          Calendar.isFinite((Integer) value) ? new Cut(nextDay((Integer) value), false) : cut;
+      case NUMERIC, TIMESTAMP, TIMESTAMPTZ -> cut;
+    };
+  }
+
+  private static long next(long value, long greatest, String type) {
+    if (value == greatest) {
+      throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
+    }
+    return value + 1;
+  }
+
+  private static int nextDay(int day) {
+    if (day + 1 >= Calendar.DATE_END) {
+      throw new SqlError(SqlState.DATETIME_FIELD_OVERFLOW, "date out of range");
+    }
+    return day + 1;
+  }
+}

@@ -1,0 +1,113 @@
+package io.halcyon.sql.text;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.ValueLimit;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/// The trigrams of texts, as PostgreSQL's `pg_trgm` defines them (its manual, F.35.1): a text is
+/// taken in small letters, as words of letters and digits, each with two blanks before it and one
+/// behind. A trigram is its three code points in one number. Stateless.
+public final class Trigrams {
+  /// The setting from which similarity on `%` is true.
+  public static final String THRESHOLD = "pg_trgm.similarity_threshold";
+
+  public static final String USUAL_THRESHOLD = "0.3";
+
+  private static final int BITS = 21;
+  private static final int BLANK = ' ';
+  private static final int UNKNOWN = -1;
+
+  private Trigrams() {}
+
+  /// The last two characters.
+  private static final class Window {
+    private final LongConsumer taker;
+    private int first = BLANK;
+    private int second = BLANK;
+
+    Window(LongConsumer taker) {
+      this.taker = taker;
+    }
+
+    void next(int character) {
+      // As `ILIKE` maps them.
+      int small = Character.toLowerCase(character);
+      int third = Character.isLetterOrDigit(small) ? small : BLANK;
+      if (first != UNKNOWN && (second != BLANK || third != BLANK)) {
+        taker.accept(((long) first << (2 * BITS)) | ((long) second << BITS) | third);
+      }
+      first = third == BLANK ? BLANK : second;
+      second = third;
+    }
+
+    void skip() {
+      first = UNKNOWN;
+      second = UNKNOWN;
+    }
+  }
+
+  /// Hands out those of a text, each as often as it occurs.
+  public static void ofText(String text, LongConsumer taker) {
+    Window window = new Window(taker);
+    text.codePoints().forEach(window::next);
+    window.next(BLANK);
+  }
+
+  /// Hands out those that any text has which matches a pattern of `LIKE` or `ILIKE`.
+  public static void ofPattern(String pattern, LongConsumer taker) {
+    Window window = new Window(taker);
+    boolean escaped = false;
+    for (int at = 0; at < pattern.length(); ) {
+      int character = pattern.codePointAt(at);
+      at += Character.charCount(character);
+      if (!escaped && (character == '%' || character == '_')) {
+        window.skip();
+      } else if (escaped || character != '\\') {
+        window.next(character);
+      }
+      escaped = !escaped && character == '\\';
+    }
+    window.next(BLANK);
+  }
+
+  /// Returns the different ones of a text, in ascending order.
+  public static long[] distinct(String text) {
+    // At most one for each character and one more; and as much again while they are sorted.
+    ValueLimit.require(2L * Long.BYTES * text.length());
+    LongStream.Builder all = LongStream.builder();
+    ofText(text, all);
+    long[] sorted = all.build().sorted().toArray();
+    return IntStream.range(0, sorted.length)
+        .filter(i -> i == 0 || sorted[i] != sorted[i - 1])
+        .mapToLong(i -> sorted[i])
+        .toArray();
+  }
+
+  /// Returns the share of the trigrams of either text that both have; 0 if they have none.
+  public static float similarity(String one, String other) {
+    long[] ones = distinct(one);
+    long[] others = distinct(other);
+    long shared =
+        Arrays.stream(ones).filter(each -> Arrays.binarySearch(others, each) >= 0).count();
+    return shared == 0 ? 0 : (float) shared / (ones.length + others.length - shared);
+  }
+
+  /// Returns a session's {@link #THRESHOLD}.
+  public static double threshold(SessionContext session) {
+    return Double.parseDouble(
+        Objects.requireNonNullElse(session.services().setting(THRESHOLD), USUAL_THRESHOLD));
+  }
+
+  /// Returns the three characters of one.
+  public static String text(long trigram) {
+    int mask = (1 << BITS) - 1;
+    int[] characters = {
+      (int) (trigram >> (2 * BITS)), (int) (trigram >> BITS) & mask, (int) trigram & mask
+    };
+    return new String(characters, 0, characters.length);
+  }
+}

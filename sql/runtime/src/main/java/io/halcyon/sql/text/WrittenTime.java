@@ -1,0 +1,56 @@
+package io.halcyon.sql.text;
+
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A time of day as it was written, before `AM` or `PM` is applied.
+///
+/// @param micros since the full hour; a leap second or a rounded fraction may pass its end
+record WrittenTime(int hour, long micros) {
+  static final WrittenTime MIDNIGHT = new WrittenTime(0, 0);
+
+  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d+)(?::(\\d+))?(\\.\\d*)?");
+  private static final Pattern COMPACT = Pattern.compile("(\\d\\d)(\\d\\d)(\\d\\d)?(\\.\\d*)?");
+
+  /// Reads `hh:mm`, `hh:mm:ss[.f]` or `mm:ss.f`.
+  static WrittenTime clock(String text, DateTimeErrors errors) {
+    Matcher fields = CLOCK.matcher(text);
+    errors.require(fields.matches());
+    boolean withoutHour = fields.group(3) == null && fields.group(4) != null;
+    return of(fields, withoutHour ? 0 : 1, errors);
+  }
+
+  /// Reads `hhmm[ss][.f]`.
+  static WrittenTime compact(String text, DateTimeErrors errors) {
+    Matcher fields = COMPACT.matcher(text);
+    errors.require(fields.matches());
+    return of(fields, 1, errors);
+  }
+
+  static WrittenTime ofMicros(long micros) {
+    return new WrittenTime(
+        (int) (micros / Calendar.MICROS_PER_HOUR), micros % Calendar.MICROS_PER_HOUR);
+  }
+
+  /// @param hourGroup the group of the hour, which minute and second follow; 0 if there is none
+  private static WrittenTime of(Matcher fields, int hourGroup, DateTimeErrors errors) {
+    int hour = hourGroup == 0 ? 0 : errors.integer(fields.group(hourGroup));
+    int minute = errors.integer(fields.group(hourGroup + 1));
+    String seconds = fields.group(hourGroup + 2);
+    int second = seconds == null ? 0 : errors.integer(seconds);
+    long micros =
+        minute * Calendar.MICROS_PER_MINUTE
+            + second * Calendar.MICROS_PER_SECOND
+            + (fields.group(4) == null ? 0 : scaled(fields.group(4), Calendar.MICROS_PER_SECOND));
+    if (minute > 59 || second > 60 || hour > (micros == 0 ? 24 : 23)) {
+      throw errors.fieldOutOfRange();
+    }
+    return new WrittenTime(hour, micros);
+  }
+
+  /// Returns a fraction, written with its point, of so many microseconds.
+  static long scaled(String fraction, long unitMicros) {
+    return Math.round(Double.parseDouble("0" + fraction) * unitMicros);
+  }
+}

@@ -1,0 +1,107 @@
+package io.halcyon.sql.value;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.function.IntPredicate;
+
+/// A place in the text of a `tsvector` or `tsquery`. Not thread-safe.
+public final class SearchScanner {
+  /// What {@link #peek} returns at the end; no text has it.
+  public static final char END = 0;
+
+  private static final int NUMBER_MAX = 100_000;
+
+  private final String text;
+  private final String type;
+  private int at;
+
+  public SearchScanner(String text, String type) {
+    this.text = text;
+    this.type = type;
+  }
+
+  public char peek() {
+    return peek(0);
+  }
+
+  public char peek(int ahead) {
+    return at + ahead < text.length() ? text.charAt(at + ahead) : END;
+  }
+
+  public void skip(int count) {
+    at += count;
+  }
+
+  public boolean take(char wanted) {
+    boolean there = peek() == wanted;
+    at += there ? 1 : 0;
+    return there;
+  }
+
+  /// Returns whether a space comes next, or the end.
+  boolean atSpace() {
+    return at >= text.length() || Character.isWhitespace(peek());
+  }
+
+  /// Passes over spaces, and returns whether anything follows.
+  public boolean hasMore() {
+    while (Character.isWhitespace(peek())) {
+      at++;
+    }
+    return at < text.length();
+  }
+
+  /// Reads digits; a large number is read as one that is large enough to be too large.
+  public int number() {
+    int from = at;
+    int number = 0;
+    for (; peek() >= '0' && peek() <= '9'; at++) {
+      number = Math.min(NUMBER_MAX, number * 10 + peek() - '0');
+    }
+    if (at == from) {
+      throw malformed();
+    }
+    return number;
+  }
+
+  /// Reads all before one of some characters, or the end.
+  public String upTo(IntPredicate ends) {
+    int from = at;
+    while (at < text.length() && !ends.test(peek())) {
+      at++;
+    }
+    return text.substring(from, at);
+  }
+
+  /// Reads a lexeme, in quotes or not.
+  ///
+  /// @param ends the characters that end one without quotes, besides spaces and a colon
+  public String lexeme(String ends) {
+    StringBuilder lexeme = new StringBuilder();
+    boolean quoted = take('\'');
+    while (quoted
+        ? !take('\'') || peek() == '\''
+        : !atSpace() && ends.indexOf(peek()) < 0 && (peek() != ':' || lexeme.isEmpty())) {
+      if (take('\\') && at == text.length()) {
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR, "there is no escaped character: \"%s\"".formatted(text));
+      }
+      if (at == text.length()) {
+        throw malformed();
+      }
+      lexeme.append(text.charAt(at++));
+    }
+    if (lexeme.isEmpty()) {
+      throw malformed();
+    }
+    return lexeme.toString();
+  }
+
+  public SqlError malformed() {
+    return wrong("syntax error");
+  }
+
+  public SqlError wrong(String what) {
+    return new SqlError(SqlState.SYNTAX_ERROR, "%s in %s: \"%s\"".formatted(what, type, text));
+  }
+}

@@ -1,0 +1,102 @@
+package io.halcyon.sql.value;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.TsQuery.Joint;
+import io.halcyon.sql.value.TsQuery.Pair;
+import io.halcyon.sql.value.TsVector.Place;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The texts of `tsvector` and `tsquery`; `QueryReader` reads the latter. Stateless.
+public final class SearchText {
+  private SearchText() {}
+
+  /// @throws SqlError 42601 if it is none
+  public static TsVector readVector(String text) {
+    SearchScanner in = new SearchScanner(text, "tsvector");
+    TsVector.Builder vector = new TsVector.Builder();
+    while (in.hasMore()) {
+      String lexeme = in.lexeme("");
+      List<Place> places = new ArrayList<>();
+      for (boolean more = in.take(':'); more; more = in.take(',')) {
+        places.add(place(in, text));
+      }
+      if (!places.isEmpty() && !in.atSpace()) {
+        throw in.malformed();
+      }
+      vector.add(lexeme, places);
+    }
+    return vector.build();
+  }
+
+  private static Place place(SearchScanner in, String text) {
+    int position = in.number();
+    if (position == 0) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "wrong position info in tsvector: \"%s\"".formatted(text));
+    }
+    int weight = in.peek() == '*' ? TsVector.weight('A') : TsVector.weight(in.peek());
+    if (weight >= 0) {
+      in.skip(1);
+    }
+    return new Place(position, Math.max(0, weight));
+  }
+
+  static String write(TsVector vector) {
+    StringBuilder out = new StringBuilder();
+    for (TsVector.Lexeme lexeme : vector.lexemes()) {
+      quote(lexeme.text(), out.append(out.isEmpty() ? "" : " "));
+      char mark = ':';
+      for (Place place : lexeme.places()) {
+        out.append(mark).append(place.position());
+        if (place.weight() > 0) {
+          out.append(TsVector.letter(place.weight()));
+        }
+        mark = ',';
+      }
+    }
+    return out.toString();
+  }
+
+  public static String write(TsQuery query) {
+    StringBuilder out = new StringBuilder();
+    write(query, false, out);
+    return out.toString();
+  }
+
+  private static void write(TsQuery query, boolean enclosed, StringBuilder out) {
+    switch (query) {
+      case TsQuery.Empty _ -> {}
+      case TsQuery.Term(String lexeme, boolean prefix, int weights) -> {
+        quote(lexeme, out);
+        out.append(prefix ? ":*" : weights == 0 ? "" : ":");
+        for (int weight = 3; weight >= 0; weight--) {
+          out.append((weights >> weight & 1) == 0 ? "" : TsVector.letter(weight));
+        }
+      }
+      case TsQuery.Not not -> write(not.operand(), true, out.append('!'));
+      case Pair pair -> {
+        Joint joint = pair.joint();
+        out.append(enclosed ? "( " : "");
+        write(pair.left(), isLooser(pair.left(), joint), out);
+        out.append(
+            switch (joint) {
+              case OR -> " | ";
+              case AND -> " & ";
+              case PHRASE -> pair.distance() == 1 ? " <-> " : " <" + pair.distance() + "> ";
+            });
+        write(pair.right(), isLooser(pair.right(), joint) || joint == Joint.PHRASE, out);
+        out.append(enclosed ? " )" : "");
+      }
+    }
+  }
+
+  private static boolean isLooser(TsQuery query, Joint than) {
+    return query instanceof Pair pair && pair.joint().compareTo(than) < 0;
+  }
+
+  private static void quote(String lexeme, StringBuilder out) {
+    out.append('\'').append(lexeme.replace("\\", "\\\\").replace("'", "''")).append('\'');
+  }
+}

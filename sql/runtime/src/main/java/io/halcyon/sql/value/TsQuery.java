@@ -1,0 +1,121 @@
+package io.halcyon.sql.value;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/// A `tsquery`. Immutable.
+public sealed interface TsQuery extends Comparable<TsQuery> {
+  /// So that no walk over one runs out of stack.
+  int NODES_MAX = 2_048;
+
+  /// Of a phrase.
+  int DISTANCE_MAX = 1 << 14;
+
+  /// Returns how many terms and operators it has.
+  int nodes();
+
+  /// Asks for nothing, and nothing matches it. It is never a part of another.
+  record Empty() implements TsQuery {
+    @Override
+    public int nodes() {
+      return 0;
+    }
+  }
+
+  /// A lexeme, or all that begin alike.
+  ///
+  /// @param weights a bit for each that counts, the lowest for D; 0 for all
+  record Term(String lexeme, boolean prefix, int weights) implements TsQuery {
+    public boolean means(String other) {
+      return prefix ? other.startsWith(lexeme) : other.equals(lexeme);
+    }
+
+    public boolean takes(TsVector.Place place) {
+      return weights == 0 || (weights >> place.weight() & 1) != 0;
+    }
+
+    @Override
+    public int nodes() {
+      return 1;
+    }
+  }
+
+  /// Made by {@link #not}.
+  record Not(TsQuery operand, int nodes) implements TsQuery {}
+
+  /// What joins two, from the loosest to the tightest.
+  enum Joint {
+    OR,
+    AND,
+    PHRASE
+  }
+
+  /// Made by {@link #joined}.
+  ///
+  /// @param distance of a phrase: how many positions the right begins behind the end of the left
+  record Pair(Joint joint, int distance, TsQuery left, TsQuery right, int nodes)
+      implements TsQuery {}
+
+  default TsQuery not() {
+    return nodes() == 0 ? this : new Not(this, bounded(nodes() + 1));
+  }
+
+  /// Returns it joined with another; one that is empty is left out.
+  ///
+  /// @throws SqlError 54001 if that is too large, 22023 if the distance is
+  default TsQuery joined(Joint joint, int distance, TsQuery right) {
+    if (nodes() == 0 || right.nodes() == 0) {
+      return nodes() == 0 ? right : this;
+    }
+    int kept = joint == Joint.PHRASE ? requireDistance(distance) : 0;
+    return new Pair(joint, kept, this, right, bounded(nodes() + right.nodes() + 1));
+  }
+
+  /// @throws SqlError 22023 if no phrase may have it
+  static int requireDistance(int distance) {
+    if (distance < 0 || distance > DISTANCE_MAX) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "distance in phrase operator must be an integer value between zero and %d inclusive"
+              .formatted(DISTANCE_MAX));
+    }
+    return distance;
+  }
+
+  private static int bounded(int nodes) {
+    if (nodes > NODES_MAX) {
+      throw new SqlError(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "a tsquery may have %d terms and operators".formatted(NODES_MAX));
+    }
+    return nodes;
+  }
+
+  /// Returns all terms, the negated ones too, from left to right.
+  default List<Term> terms() {
+    List<Term> all = new ArrayList<>();
+    Deque<TsQuery> left = new ArrayDeque<>(List.of(this));
+    while (!left.isEmpty()) {
+      switch (left.pop()) {
+        case Empty _ -> {}
+        case Term term -> all.add(term);
+        case Not not -> left.push(not.operand());
+        case Pair pair -> {
+          left.push(pair.right());
+          left.push(pair.left());
+        }
+      }
+    }
+    return all;
+  }
+
+  /// Any order will do that agrees with equality; it is not PostgreSQL's.
+  @Override
+  default int compareTo(TsQuery other) {
+    return Order.strings(SearchText.write(this), SearchText.write(other));
+  }
+}

@@ -1,8 +1,0 @@
-package io.halcyon.sql.access;
-
-/// What to do about a lock that another one has.
-public enum LockWait {
-  WAIT,
-  NOWAIT,
-  SKIP
-}

@@ -1,4 +1,0 @@
-package io.halcyon.sql.bind;
-
-/// One key of an order.
-public record SortKey(BoundExpression expression, boolean descending, boolean nullsFirst) {}

@@ -1,8 +1,0 @@
-/// Logical plans and their analysis. A logical plan is a tree of {@link
-/// io.halcyon.sql.bind.BoundQuery} nodes that rules have rewritten; expressions name their input's
-/// columns by position. Nothing here knows costs or operators. Start with {@link
-/// io.halcyon.sql.plan.logical.PlanningContext}.
-@NullMarked
-package io.halcyon.sql.plan.logical;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,157 @@
+package io.halcyon.sql.error;
+
+import org.jspecify.annotations.Nullable;
+
+/// Why a statement cannot be answered: PostgreSQL's code and words, for the client.
+///
+/// Has no stack trace: it speaks of the client's statement and data, not of our code. Immutable.
+public final class SqlError extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final String sqlState;
+  private final @Nullable String detail;
+  private final @Nullable String hint;
+  private final transient @Nullable Position at;
+  private final @Nullable Subject subject;
+  private final @Nullable String context;
+  private final int row;
+
+  /// What of the schema an error is about; null where it is about nothing of the kind.
+  public record Subject(
+      @Nullable String schema,
+      @Nullable String table,
+      @Nullable String column,
+      @Nullable String dataType,
+      @Nullable String constraint)
+      implements java.io.Serializable {}
+
+  private SqlError(
+      String sqlState,
+      String message,
+      @Nullable String detail,
+      @Nullable String hint,
+      @Nullable Position at,
+      @Nullable Subject subject,
+      @Nullable String context,
+      int row) {
+    super(message, null, false, false);
+    this.sqlState = sqlState;
+    this.detail = detail;
+    this.hint = hint;
+    this.at = at;
+    this.subject = subject;
+    this.context = context;
+    this.row = row;
+  }
+
+  public SqlError(String sqlState, String message) {
+    this(sqlState, message, null, null, null, null, null, -1);
+  }
+
+  public SqlError(String sqlState, String message, Position at) {
+    this(sqlState, message, null, null, at, null, null, -1);
+  }
+
+  /// Returns the error of what PostgreSQL can do and Halcyon cannot.
+  public static SqlError unsupported(String what) {
+    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported");
+  }
+
+  /// Returns the error of what PostgreSQL can do and Halcyon cannot.
+  public static SqlError unsupported(String what, Position at) {
+    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported", at);
+  }
+
+  /// Returns the error of a statement that somebody has cancelled.
+  public static SqlError cancelled() {
+    return new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+  }
+
+  public SqlError withDetail(@Nullable String text) {
+    return new SqlError(sqlState, message(), text, hint, at, subject, context, row);
+  }
+
+  public SqlError withHint(String text) {
+    return new SqlError(sqlState, message(), detail, text, at, subject, context, row);
+  }
+
+  public SqlError about(Subject newSubject) {
+    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row);
+  }
+
+  /// Returns this error with what was being done, such as the line of a `COPY`.
+  public SqlError withContext(String text) {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1);
+  }
+
+  /// Returns this error as one about a row of the batch that is being written.
+  public SqlError inRow(int index) {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index);
+  }
+
+  /// Returns what was being done; null if the statement says it all.
+  public @Nullable String context() {
+    return context;
+  }
+
+  /// Returns the index that {@link #inRow} has given it; -1 if it has none.
+  public int row() {
+    return row;
+  }
+
+  /// Returns this error at a place of the statement, unless it has one already.
+  public SqlError at(Position place) {
+    return at == null
+        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row)
+        : this;
+  }
+
+  /// Returns this error as one of what stands in no statement.
+  public SqlError nowhere() {
+    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row);
+  }
+
+  /// Returns what of the schema it is about; null if that is nothing.
+  public @Nullable Subject subject() {
+    return subject;
+  }
+
+  public String sqlState() {
+    return sqlState;
+  }
+
+  public String message() {
+    return String.valueOf(getMessage());
+  }
+
+  public @Nullable String detail() {
+    return detail;
+  }
+
+  public @Nullable String hint() {
+    return hint;
+  }
+
+  /// Returns whether it is about a value that was computed, rather than the statement or the
+  /// server: of class 21, 22 or 23.
+  public boolean isOfValue() {
+    return sqlState.startsWith("21") || sqlState.startsWith("22") || sqlState.startsWith("23");
+  }
+
+  /// Returns where in `sql` the error is: characters counted from 1, or 0 if it is nowhere.
+  public int position(String sql) {
+    return at == null ? 0 : sql.codePointCount(0, Math.min(at.offset(), sql.length())) + 1;
+  }
+
+  /// Returns the error for what is nested too deeply: 54001.
+  public static SqlError tooDeep() {
+    return new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+  }
+
+  /// Returns what a client is told of something that nobody has expected.
+  public static SqlError unexpected(Throwable problem) {
+    return problem instanceof StackOverflowError
+        ? tooDeep()
+        : new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + problem);
+  }
+}

@@ -1,0 +1,111 @@
+package io.halcyon.sql.parser;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.SyntaxError;
+import io.halcyon.sql.lexer.TokenList;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads SQL: the entrance of the package.
+///
+/// Returns syntax trees, or throws `SyntaxError` and nothing else, whatever the text. Takes time in
+/// proportion to the text, and stack in proportion to its nesting, which is bounded. Immutable and
+/// safe for use by many threads.
+public final class Parser {
+  private final ParserConfig config;
+
+  public Parser(ParserConfig config) {
+    this.config = config;
+  }
+
+  /// Reads all statements of `sql`, which semicolons separate; empty ones are left out.
+  public static List<Statement> parse(String sql) {
+    return new Parser(ParserConfig.DEFAULT).script(sql).statements();
+  }
+
+  /// Reads all statements, with their places in the text and remarks on it.
+  ///
+  /// @throws SyntaxError if any statement cannot be read
+  public Script script(String sql) {
+    return script(grammar(sql, false));
+  }
+
+  /// Reads the one statement of a text that the catalog keeps: see {@link Position#stored}.
+  public static Statement stored(String sql) {
+    return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements().getFirst();
+  }
+
+  private static Script script(Grammar grammar) {
+    Cursor cursor = grammar.cursor;
+    List<Script.Part> parts = new ArrayList<>(1);
+    while (true) {
+      while (cursor.accept(";")) {
+        // an empty statement
+      }
+      if (cursor.atEnd()) {
+        break;
+      }
+      Position start = cursor.position();
+      Statement statement = grammar.statements.statement();
+      if (!cursor.atEnd()) {
+        throw cursor.unexpected();
+      }
+      int end = cursor.tokens().end(cursor.index() - 1);
+      parts.add(new Script.Part(statement, start.offset(), end));
+    }
+    return new Script(List.copyOf(parts), cursor.tokens().notices());
+  }
+
+  /// Reads a single expression that the catalog keeps: see {@link Position#stored}.
+  ///
+  /// @throws SyntaxError if `sql` is not one expression
+  public Expression expression(String sql) {
+    return expression(grammar(sql, true));
+  }
+
+  /// Reads a single expression that a statement has given, and whose names are yet to be resolved.
+  ///
+  /// @throws SyntaxError if `sql` is not one expression
+  public Expression newExpression(String sql) {
+    return expression(grammar(sql, false));
+  }
+
+  private static Expression expression(Grammar grammar) {
+    Expression expression = grammar.expressions.parse();
+    if (!grammar.cursor.atEnd() || grammar.cursor.at(";")) {
+      throw grammar.cursor.unexpected();
+    }
+    return expression;
+  }
+
+  /// Returns whether a stored query or expression is too deep for the releases that count each link
+  /// of a chain as a level of nesting.
+  public static boolean hasLongChain(String stored) {
+    if (stored.length() < 2 * ParserConfig.DEFAULT.nestingMax()) {
+      return false;
+    }
+    Grammar grammar = new Parser(ParserConfig.DEFAULT).grammar(stored, true);
+    grammar.cursor.countAllLinks();
+    try {
+      Object _ = grammar.queries.atQuery() ? script(grammar) : expression(grammar);
+      return false;
+    } catch (SyntaxError refused) {
+      return refused.sqlState().equals(SyntaxError.TOO_COMPLEX);
+    }
+  }
+
+  private Grammar grammar(String sql, boolean stored) {
+    if (sql.length() > config.statementCharsMax()) {
+      throw new SyntaxError(
+          SyntaxError.TOO_COMPLEX,
+          "statement is longer than " + config.statementCharsMax() + " characters",
+          0,
+          "Split the statement, or load the data with COPY.");
+    }
+    TokenList tokens = Lexer.scan(sql);
+    return new Grammar(tokens, config, stored);
+  }
+}
