@@ -55,9 +55,6 @@ public final class SettingValues {
   private static final Map<String, String> OVERRIDES =
       Map.of("jit", "off", "timezone_abbreviations", "Default");
 
-  /// Locales whose names of days and months, and separators of digits, are those of `C`.
-  private static final Pattern ENGLISH_LOCALE = Pattern.compile("(?i)(C|POSIX|en[_-]US)(\\..*)?");
-
   /// Kept in milliseconds.
   private static final Set<String> TIMES =
       Set.of("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
@@ -256,11 +253,7 @@ public final class SettingValues {
       case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
-      case "lc_messages" -> text.isEmpty() ? "C" : text;
-      case "lc_monetary", "lc_numeric", "lc_time" ->
-          text.isEmpty()
-              ? "C"
-              : ENGLISH_LOCALE.matcher(text).matches() ? text : only(name, text, "C");
+      case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
       default ->
           TIMES.contains(name)
               ? Long.toString(millis(name, text))

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,11 +222,17 @@ class SessionSettingsTest {
         "transform_null_equals = on",
         "exit_on_error = on",
         "idle_session_timeout = '1s'",
-        "timezone_abbreviations = 'India'",
-        "lc_numeric = 'de_DE.UTF-8'"
+        "timezone_abbreviations = 'India'"
       })
   void aValueThatWouldChangeResultsIsRefused(String assignment) {
     assertThat(sql.ask("set " + assignment).lines().getFirst()).startsWith("! 0A000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lc_monetary", "lc_numeric", "lc_time"})
+  void anyLocaleIsAcceptedAsInTheFirstRelease(String name) {
+    assertThat(sql.ask("select set_config('" + name + "', 'de_DE.UTF-8', false)").rows())
+        .containsExactly(List.of("de_DE.UTF-8"));
   }
 
   @ParameterizedTest
