@@ -85,6 +85,8 @@ final class Terms {
         }
       }
       case SCALAR -> addValue(part, type, value);
+      case VECTOR_L2_OPS, VECTOR_IP_OPS, VECTOR_COSINE_OPS, VECTOR_L1_OPS ->
+          throw new IllegalArgumentException(operators + " has no terms");
     }
   }
 
