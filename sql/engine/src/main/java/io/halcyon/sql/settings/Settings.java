@@ -215,10 +215,7 @@ public final class Settings {
     all()
         .forEach((name, value) -> {
           boolean fixed = SettingValues.isFixed(name);
-          // As in PostgreSQL, custom settings are not listed.
-          if (!name.contains(".") || SettingValues.defaultOf(name) != null) {
-            list.add(new SessionServices.Setting(name, value, valueIn(initial, name), fixed));
-          }
+          list.add(new SessionServices.Setting(name, value, valueIn(initial, name), fixed));
         });
     return list;
   }

@@ -21,6 +21,10 @@ final class PgSettings {
   }
 
   private static void add(SystemRows rows, SessionServices.Setting setting) {
+    // As in PostgreSQL, custom settings are not listed.
+    if (setting.name().contains(".") && SettingValues.defaultOf(setting.name()) == null) {
+      return;
+    }
     String value = setting.value();
     String builtIn = Objects.requireNonNullElse(SettingValues.defaultOf(setting.name()), value);
     String origin = value.equals(builtIn) ? "default" : "client";
