@@ -48,7 +48,6 @@ final class KeyChanger {
 
   /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
-    // A statement writes the rows of one table anew, and a type's columns may be in several.
     var _ = schema.rowsOf(table);
     TableDescriptor made = keyed(table, List.of(), List.of());
     schema.put(made);

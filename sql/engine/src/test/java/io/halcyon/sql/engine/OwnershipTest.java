@@ -119,12 +119,17 @@ class OwnershipTest {
   }
 
   @Test
-  void aCascadeTakesNoPrimaryKeyWhoseRowsItWouldNotWriteAnew() {
+  void aCascadeDropsAPrimaryKeyOnlyForItsOwnerAndKeepsTheRows() {
     bob.run("create domain word as text");
     bob.run("create table his (id int, w word)");
     alice.run("create table words (w word primary key, n int)");
+    alice.run("insert into words values ('a', 1), ('b', 2)");
 
-    refused(bob, "drop domain word cascade", "0A000");
+    refused(bob, "drop domain word cascade", "42501");
+    first.run("drop domain word cascade");
+
+    alice.run("update words set n = 3 where n = 1");
+    assertThat(alice.run("select * from words order by n")).containsExactly("2", "3");
   }
 
   @Test
