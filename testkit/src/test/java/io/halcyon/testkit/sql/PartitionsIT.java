@@ -73,6 +73,8 @@ class PartitionsIT {
   }
 
   /// DDL that holds a row lock goes ahead without its metadata locks, so only validation is left.
+  /// `DETACH` and `DROP` read no rows: unless a query does, the writer may be serialized before
+  /// them.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -82,8 +84,8 @@ class PartitionsIT {
           job      | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
           job_rest | c | CREATE TABLE job_c PARTITION OF job FOR VALUES IN ('c')
           loose    | z | ALTER TABLE job ATTACH PARTITION loose FOR VALUES IN ('c')
-          job      | a | ALTER TABLE job DETACH PARTITION job_a
-          job      | a | DROP TABLE job_a
+          job      | a | ALTER TABLE job DETACH PARTITION job_a; COMMIT; BEGIN; TABLE job_a
+          job      | a | TABLE job_a; DROP TABLE job_a
           """)
   void aWriterCannotCommitByTheOldBounds(String table, String queue, String ddl) {
     two.ok("CREATE TABLE IF NOT EXISTS held AS SELECT 1 AS id");
