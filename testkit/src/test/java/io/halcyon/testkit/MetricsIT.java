@@ -2,6 +2,7 @@ package io.halcyon.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +20,8 @@ class MetricsIT {
       System.gc();
       PrometheusText router = PrometheusText.of(cluster.routerHttpAddress());
       assertThat(router.sum("halcyon_router_operation_seconds_count")).isGreaterThanOrEqualTo(40);
-      double led = 0;
       for (EmbeddedNode node : cluster.nodes()) {
         PrometheusText metrics = PrometheusText.of(node.config().httpListen());
-        led += metrics.value("halcyon_replica_leader{shard=\"1\"}");
         assertThat(metrics.sum("halcyon_peer_frames_sent_total")).isPositive();
         assertThat(metrics.types().keySet())
             .filteredOn(name -> name.startsWith("halcyon_") && Double.isNaN(metrics.sum(name)))
@@ -38,8 +37,16 @@ class MetricsIT {
         assertThat(metrics.value("halcyon_replica_log_bytes{shard=\"1\"}")).isPositive();
         assertThat(metrics.value("halcyon_replica_applied_index{shard=\"1\"}")).isPositive();
       }
-      assertThat(led).isEqualTo(1);
+      // The full collection above can outlast the election timeout.
+      Eventually.holds(
+          "one node reports that it leads",
+          () -> cluster.nodes().stream().mapToDouble(MetricsIT::leads).sum() == 1);
     }
+  }
+
+  private static double leads(EmbeddedNode node) {
+    return assertDoesNotThrow(() -> PrometheusText.of(node.config().httpListen()))
+        .value("halcyon_replica_leader{shard=\"1\"}");
   }
 
   @ParameterizedTest
