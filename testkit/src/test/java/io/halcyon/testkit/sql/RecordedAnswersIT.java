@@ -75,6 +75,8 @@ class RecordedAnswersIT {
   void answersArePostgresqls(String script) throws IOException {
     List<String> wrong = new ArrayList<>();
     try (PostgresSession session = new PostgresSession(port(), "script")) {
+      // Only against hangs: on a busy machine, some statements take the recorder's 10 s.
+      assertThat(session.ask("SET statement_timeout = '2min'").error()).isNull();
       String zone = "";
       for (Entry entry : AnswerCorpus.read(script)) {
         if (!entry.zone().equals(zone)) {
