@@ -82,8 +82,12 @@ public record Levels(int oldest, int newest) {
   /// From this level on tables have partitions, collations and vectors, and shards run joins.
   public static final int PARTITIONS = 14;
 
+  /// From this level on data has placement rules, history can be protected or erased, and routers
+  /// share statistics, settings and traces.
+  public static final int PLACEMENT = 15;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, PARTITIONS);
+  public static final Levels BUILD = new Levels(1, PLACEMENT);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 14;
+  static final int NEWEST = 15;
 
   private static final int VECTORS = 14;
   private static final int PARTITIONING = 14;
