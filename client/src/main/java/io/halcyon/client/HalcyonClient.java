@@ -1,8 +1,10 @@
 package io.halcyon.client;
 
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -313,6 +315,27 @@ public final class HalcyonClient implements AutoCloseable {
     Feed feed = new Feed(session, spec);
     feed.open();
     return feed;
+  }
+
+  /// Keeps the history after a feed's position from garbage collection, so that the feed can resume
+  /// there until the position is as old as `node.replica.protection-max` (72 h). Call it about once
+  /// a minute, with a position that has been stored.
+  ///
+  /// @param name of the protection, among those of this role; a later call moves it
+  /// @throws HalcyonException with `OutOfRange` if that history is gone, and with `Unsupported`
+  ///   below cluster version 15
+  public void protectFeed(String name, String position) {
+    if (position.isEmpty()) {
+      throw new IllegalArgumentException("the position to protect is empty");
+    }
+    calls.read(
+        UnaryMethod.PROTECT_FEED,
+        ProtectFeedRequest.newBuilder().setName(name).setPosition(position).build());
+  }
+
+  /// Releases a protection of [#protectFeed], if it exists.
+  public void releaseFeed(String name) {
+    calls.read(UnaryMethod.PROTECT_FEED, ProtectFeedRequest.newBuilder().setName(name).build());
   }
 
   /// Fails what is under way with `Unavailable` (writes that were sent: `Ambiguous`), ends watches

@@ -20,6 +20,7 @@ import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.rpc.LeaderCalls;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.system.HistoryHolds;
+import io.halcyon.node.system.HistoryRecords;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -269,10 +270,15 @@ final class Duties implements AutoCloseable {
     long now = resources.clock().physical().millis();
     long wanted = HlcTimestamp.packMillis(now - config.gcWindow().toMillis());
     // News comes with the lease: a node that has none may not know of all holds.
-    long horizon =
-        node.lease().valid()
-            ? HistoryHolds.collectible(resources.view().current(), wanted)
-            : HistoryHolds.collectibleAnyway(wanted);
+    boolean informed = node.lease().valid();
+    ClusterState state = resources.view().current();
+    long unheld =
+        informed
+            ? HistoryHolds.collectible(state, wanted)
+            : Math.min(
+                HistoryHolds.collectibleAnyway(wanted),
+                HlcTimestamp.packMillis(now - config.protectionMax().toMillis()));
+    long horizon = Math.min(unheld, HistoryRecords.protectedFrom(state, now));
     node.replicas().all().forEach(replica -> replica.hashes().releaseIdle());
     for (Replica replica : node.replicas().all()) {
       long protectedFrom = replica.protectedRequestsFrom();
@@ -301,8 +307,10 @@ final class Duties implements AutoCloseable {
   private void expireHolds() {
     long now = resources.clock().physical().millis();
     ClusterState known = resources.view().current();
-    if (HistoryHolds.expired(known, now).getHoldsCount() < known.getHoldsCount()) {
-      var _ = node.systemLeader().change(before -> HistoryHolds.expired(before, now));
+    UnaryOperator<ClusterState> expiry =
+        state -> HistoryRecords.pruned(HistoryHolds.expired(state, now), now);
+    if (!expiry.apply(known).equals(known)) {
+      var _ = node.systemLeader().change(expiry);
     }
   }
 

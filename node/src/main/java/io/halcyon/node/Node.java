@@ -167,6 +167,7 @@ public final class Node implements AutoCloseable {
                 services.shards(),
                 services.membership(),
                 services.admin(),
+                services.history(config.replica()),
                 metrics.operations(physical),
                 clock::tick,
                 Room.ofHeap(physical, pools.timer()),

@@ -8,7 +8,9 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.rpc.AdminService;
+import io.halcyon.node.rpc.NodeHistoryService;
 import io.halcyon.node.rpc.ShardsService;
 import io.halcyon.node.watch.WatchSink;
 import io.halcyon.node.watch.WatchedKeys;
@@ -55,6 +57,10 @@ final class NodeServices {
 
   ShardsService.Host shards() {
     return new Shards();
+  }
+
+  NodeHistoryService.Host history(ReplicaConfig config) {
+    return new HistoryHost(node, this::current, config);
   }
 
   AdminService.Host admin() {

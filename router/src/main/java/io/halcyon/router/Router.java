@@ -25,6 +25,7 @@ import io.halcyon.router.console.Console;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
 import io.halcyon.router.feed.Feeds;
+import io.halcyon.router.history.HistoryFigures;
 import io.halcyon.router.history.HistoryKeeper;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
@@ -313,6 +314,17 @@ public final class Router implements AutoCloseable {
         "halcyon.router.oldest.read.seconds",
         "Age of the oldest protected timestamp; 0 if there is none",
         reads::oldestSeconds);
+    var figures = new HistoryFigures(() -> view.current().state().getHistory(), clock);
+    metrics.gauge(
+        "halcyon.router.history.protected.ratio",
+        "Age of the oldest protection over its bound",
+        figures::protectedRatio);
+    metrics.gauge(
+        "halcyon.router.backup.age.seconds", "Age of the newest backup", figures::backupAgeSeconds);
+    metrics.gauge(
+        "halcyon.router.backup.continuous.lag.seconds",
+        "Age of the last recorded position of a continuous backup",
+        figures::continuousLagSeconds);
   }
 
   private void gauges(RouterMetrics metrics, Watches watches) {

@@ -51,6 +51,7 @@ public final class AdminCommand implements Runnable {
     line.addSubcommand("shard", ShardCommand.line(terminal));
     line.addSubcommand("rebalance", RebalanceCommand.line(terminal));
     line.addSubcommand("upgrade", UpgradeCommand.line(terminal));
+    line.addSubcommand("history", HistoryCommand.line(terminal));
     line.addSubcommand("txn", TxnAdminCommand.line(terminal));
     return line;
   }

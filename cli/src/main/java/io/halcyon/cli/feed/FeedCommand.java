@@ -237,8 +237,12 @@ public final class FeedCommand implements Callable<Integer> {
   private void keep(HalcyonClient client, FeedSpec spec, Function<Feed, HlcTimestamp> end, Path to)
       throws IOException {
     try (FeedSink kept = FeedDirectory.open(to, follows(spec));
+        var protection =
+            new SinkProtection(
+                client, to.toRealPath() + fingerprint(spec), terminal.err()::println);
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
-      new FeedPortions(kept, fileTime, _ -> {}).run(feed, batch -> isOver(batch, end.apply(feed)));
+      new FeedPortions(kept, fileTime, protection::committed)
+          .run(feed, batch -> isOver(batch, end.apply(feed)));
     }
   }
 
@@ -254,12 +258,21 @@ public final class FeedCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 new ParameterException(
                     spec.commandLine(), "--to takes a directory, or kafka://HOST:PORT/TOPIC"));
-    new RetryingDelivery(
-            client,
-            kafka.opener(follows(feed), kafkaConfig, kafkaPatience),
-            new RetryingDelivery.Limits(kafkaPatience, until == null),
-            terminal.err()::println)
-        .run(feed, (opened, batch) -> isOver(batch, end.apply(opened)));
+    try (var protection =
+        new SinkProtection(client, to + fingerprint(feed), terminal.err()::println)) {
+      new RetryingDelivery(
+              client,
+              kafka.opener(follows(feed), kafkaConfig, kafkaPatience),
+              protection,
+              new RetryingDelivery.Limits(kafkaPatience, until == null),
+              terminal.err()::println)
+          .run(feed, (opened, batch) -> isOver(batch, end.apply(opened)));
+    }
+  }
+
+  /// Tells apart the protections of feeds that write to equally named sinks on different machines.
+  private static String fingerprint(FeedSpec spec) {
+    return " #%08x".formatted(follows(spec).hashCode());
   }
 
   private static String follows(FeedSpec spec) {

@@ -18,12 +18,12 @@ final class FeedPortions {
 
   private final FeedSink sink;
   private final long portionNanos;
-  private final Consumer<String> committed;
+  private final Consumer<FeedBatch> committed;
   private long begun = SystemClock.INSTANCE.monotonicNanos();
 
   /// @param time how long to write to one portion
-  /// @param committed takes the position after each portion
-  FeedPortions(FeedSink sink, Duration time, Consumer<String> committed) {
+  /// @param committed takes the last batch of each portion
+  FeedPortions(FeedSink sink, Duration time, Consumer<FeedBatch> committed) {
     this.committed = committed;
     this.sink = sink;
     this.portionNanos = time.toNanos();
@@ -64,7 +64,7 @@ final class FeedPortions {
       sink.write(FeedLines.json(batch.resolved().get(), batch));
     }
     sink.advance(batch.position());
-    committed.accept(batch.position());
+    committed.accept(batch);
     begun = SystemClock.INSTANCE.monotonicNanos();
   }
 }

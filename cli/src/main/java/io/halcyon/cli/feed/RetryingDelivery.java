@@ -41,6 +41,7 @@ final class RetryingDelivery {
 
   private final HalcyonClient client;
   private final Opener sinks;
+  private final SinkProtection protection;
   private final Limits limits;
   private final Consumer<String> messages;
 
@@ -51,7 +52,13 @@ final class RetryingDelivery {
   private Duration pause = PAUSE_MIN;
 
   /// @param messages takes lines for the operator
-  RetryingDelivery(HalcyonClient client, Opener sinks, Limits limits, Consumer<String> messages) {
+  RetryingDelivery(
+      HalcyonClient client,
+      Opener sinks,
+      SinkProtection protection,
+      Limits limits,
+      Consumer<String> messages) {
+    this.protection = protection;
     this.client = client;
     this.sinks = sinks;
     this.limits = limits;
@@ -91,8 +98,10 @@ final class RetryingDelivery {
     if (!from.position().isEmpty()) {
       history.after(from.position());
     }
-    Consumer<String> committed =
-        position -> {
+    Consumer<FeedBatch> committed =
+        batch -> {
+          String position = batch.position();
+          protection.committed(batch);
           history.after(position);
           if (blocked != null && !position.equals(from.position())) {
             messages.accept("the feed continues");
@@ -119,7 +128,7 @@ final class RetryingDelivery {
       throw new IOException(
           failure.getMessage()
               + ". Nothing was skipped: the same command continues where this one ended, if it is"
-              + " started within the gc window (node.replica.gc-window)",
+              + " started while its history is protected (halcyon admin history protections)",
           failure);
     }
     if (blocked != failure.reason()) {

@@ -9,6 +9,7 @@ import io.halcyon.proto.v1.DeleteRangeRequest;
 import io.halcyon.proto.v1.DeleteRangeResponse;
 import io.halcyon.proto.v1.DeleteRequest;
 import io.halcyon.proto.v1.DeleteResponse;
+import io.halcyon.proto.v1.FeedsGrpc;
 import io.halcyon.proto.v1.GetHolderRequest;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
@@ -21,6 +22,8 @@ import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.ProclaimRequest;
 import io.halcyon.proto.v1.ProclaimResponse;
+import io.halcyon.proto.v1.ProtectFeedRequest;
+import io.halcyon.proto.v1.ProtectFeedResponse;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
 import io.halcyon.proto.v1.ReleaseRequest;
@@ -50,6 +53,8 @@ public final class UnaryMethod<Q, R> {
       new UnaryMethod<>(LeasesGrpc.getRevokeMethod());
   public static final UnaryMethod<TimeToLiveRequest, LeaseStatus> TIME_TO_LIVE =
       new UnaryMethod<>(LeasesGrpc.getTimeToLiveMethod());
+  public static final UnaryMethod<ProtectFeedRequest, ProtectFeedResponse> PROTECT_FEED =
+      new UnaryMethod<>(FeedsGrpc.getProtectFeedMethod());
   public static final UnaryMethod<AcquireRequest, AcquireResponse> ACQUIRE =
       new UnaryMethod<>(LocksGrpc.getAcquireMethod());
   public static final UnaryMethod<ReleaseRequest, ReleaseResponse> RELEASE =

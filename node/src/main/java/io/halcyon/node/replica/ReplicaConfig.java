@@ -14,6 +14,8 @@ import java.time.Duration;
 /// @param queuedBytesMax maximum bytes of queued operations
 /// @param retryWindow how long the outcome of a request ID is kept to deduplicate retries
 /// @param gcWindow how long old MVCC versions stay readable before garbage collection
+/// @param protectionMax how far back backup schedules and change feeds can protect MVCC versions
+///   from garbage collection
 public record ReplicaConfig(
     int entriesInFlightMax,
     Duration gatheringMax,
@@ -22,7 +24,10 @@ public record ReplicaConfig(
     int queuedOpsMax,
     int queuedBytesMax,
     Duration retryWindow,
-    Duration gcWindow) {
+    Duration gcWindow,
+    Duration protectionMax) {
+  private static final Duration PROTECTION_MAX = Duration.ofDays(3);
+
   public static final ReplicaConfig DEFAULT =
       new ReplicaConfig(
           1,
@@ -51,6 +56,32 @@ public record ReplicaConfig(
     if (gcWindow.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("node.replica.gc-window must be at least 1s: " + gcWindow);
     }
+    if (protectionMax.toSeconds() < 1 || protectionMax.compareTo(Duration.ofDays(365)) > 0) {
+      throw new IllegalArgumentException(
+          "node.replica.protection-max must be from 1s to 365 days: " + protectionMax);
+    }
+  }
+
+  /// Makes settings with the default of `protectionMax`.
+  public ReplicaConfig(
+      int entriesInFlightMax,
+      Duration gatheringMax,
+      int entryOpsMax,
+      int entryBytesMax,
+      int queuedOpsMax,
+      int queuedBytesMax,
+      Duration retryWindow,
+      Duration gcWindow) {
+    this(
+        entriesInFlightMax,
+        gatheringMax,
+        entryOpsMax,
+        entryBytesMax,
+        queuedOpsMax,
+        queuedBytesMax,
+        retryWindow,
+        gcWindow,
+        PROTECTION_MAX);
   }
 
   private static void positive(String name, int value) {

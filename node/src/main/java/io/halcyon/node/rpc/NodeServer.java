@@ -56,6 +56,7 @@ public final class NodeServer implements AutoCloseable {
             .blocking(new MembershipService(services.membership(), streams).bindService())
             .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
+            .blocking(new NodeHistoryService(services.history()).bindService())
             .frames(frames)
             .bounded(
                 services.changes(),
@@ -74,6 +75,7 @@ public final class NodeServer implements AutoCloseable {
       ShardsService.Host shards,
       MembershipPort membership,
       AdminService.Host admin,
+      NodeHistoryService.Host history,
       OperationMetrics metrics,
       LongSupplier reading,
       Room answers,

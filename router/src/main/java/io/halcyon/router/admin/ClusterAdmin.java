@@ -5,8 +5,10 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.CompareReplicasRequest;
 import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
@@ -32,6 +34,7 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.clock.ClockWatch;
+import io.halcyon.rpc.release.Levels;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -192,6 +195,24 @@ public final class ClusterAdmin {
         timeout,
         ELECTION_PAUSES_MAX,
         (node, left) -> node.compareReplicas(request, left));
+  }
+
+  /// Changes protections or the records of backups and erasures.
+  ///
+  /// @return the new state's history; for an empty change, the whole current state
+  /// @throws HalcyonException with `Unsupported` below cluster version 15
+  public ClusterState changeHistory(HistoryChange change, Duration timeout) {
+    ClusterState known = view.current().state();
+    if (known.getVersion() == 0) {
+      throw new HalcyonException(new Failure.Unavailable("the router has reached no node"));
+    }
+    if (Levels.of(known) < Levels.PLACEMENT) {
+      throw new HalcyonException(
+          new Failure.Unsupported(
+              "protecting and erasing history need cluster version %d: run halcyon admin upgrade finalize"
+                  .formatted(Levels.PLACEMENT)));
+    }
+    return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
   }
 
   private interface Order<R> {

@@ -1,7 +1,9 @@
 package io.halcyon.router.admin;
 
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.CompareReplicasRequest;
 import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
@@ -47,6 +49,8 @@ public interface NodeAdmin {
   TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout);
 
   CompareReplicasResponse compareReplicas(CompareReplicasRequest request, Duration timeout);
+
+  ClusterState changeHistory(HistoryChange change, Duration timeout);
 
   /// Finds a node's service by its address.
   @FunctionalInterface

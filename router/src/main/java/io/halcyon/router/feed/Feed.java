@@ -130,10 +130,10 @@ final class Feed {
     }
     return new HalcyonException(
         new Failure.OutOfRange(
-            ("the feed is at %s, and the changes since then have been garbage collected: "
+            ("the feed is at %s, and the changes since then have been garbage collected or erased: "
                     + "restart it with an initial scan and no position or timestamp (a directory or "
-                    + "topic keeps its position: use a new one), and set node.replica.gc-window above "
-                    + "the longest expected feed outage")
+                    + "topic keeps its position: use a new one). A feed can pause for "
+                    + "node.replica.protection-max if its position is protected, else for node.replica.gc-window")
                 .formatted(new HlcTimestamp(timestamp))),
         e);
   }

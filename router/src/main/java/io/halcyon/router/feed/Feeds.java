@@ -2,16 +2,24 @@ package io.halcyon.router.feed;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.FollowRequest;
+import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.router.transact.TransactionStorage;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.engine.FedSchema;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,6 +115,47 @@ public final class Feeds implements AutoCloseable {
           }
         });
     return running;
+  }
+
+  /// Returns the change that protects a position, if the caller could resume a feed there. Each
+  /// role has its own names. Blocks.
+  ///
+  /// @throws HalcyonException if the position is malformed or collected, or a privilege is missing
+  public HistoryChange protection(ProtectFeedRequest request, Caller caller) {
+    if (request.getName().isEmpty()) {
+      throw new HalcyonException(new Failure.Invalid("a feed's protection needs a name"));
+    }
+    String role = URLEncoder.encode(caller.name(), StandardCharsets.UTF_8);
+    String name = (role.isEmpty() ? "feed " : "feed of " + role + " ") + request.getName();
+    if (request.getPosition().isEmpty()) {
+      return HistoryChange.newBuilder().setRelease(name).build();
+    }
+    Position position = Position.parse(request.getPosition());
+    long timestamp = position.cursor().resolved();
+    try {
+      FedSchema schema = engine.schemaAt(timestamp);
+      if (!Lists.any(position.sources(), source -> needsPrivilege(source, schema))) {
+        throw new HalcyonException(
+            new Failure.Invalid("the position follows no existing table or keys"));
+      }
+      new FeedRights(access, engine, caller).require(position, schema);
+    } catch (SqlError e) {
+      throw new HalcyonException(refusal(e), e);
+    }
+    return HistoryChange.newBuilder()
+        .setProtect(
+            HistoryProtection.newBuilder()
+                .setName(name)
+                .setTimestamp(timestamp)
+                .setFeedRole(caller.name()))
+        .build();
+  }
+
+  private static boolean needsPrivilege(Source source, FedSchema schema) {
+    return !(source instanceof Source.Table table)
+        || (!table.gone()
+            && !table.implied()
+            && schema.catalog().find(table.id()) instanceof TableDescriptor);
   }
 
   private static Failure refusal(SqlError error) {

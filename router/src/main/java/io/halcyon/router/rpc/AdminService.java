@@ -103,7 +103,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     answer(observer, () -> admin.compareReplicas(request, timeout()));
   }
 
-  private static <R> void answer(StreamObserver<R> observer, Supplier<R> work) {
+  static <R> void answer(StreamObserver<R> observer, Supplier<R> work) {
     R response;
     try {
       response = work.get();

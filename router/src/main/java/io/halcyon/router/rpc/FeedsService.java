@@ -4,13 +4,20 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.FeedsGrpc;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.FollowResponse;
+import io.halcyon.proto.v1.ProtectFeedRequest;
+import io.halcyon.proto.v1.ProtectFeedResponse;
+import io.halcyon.router.access.Caller;
+import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.feed.FeedOutlet;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.room.Share;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
 
 /// The public service of change feeds. Runs on event loops and never blocks; what blocks are the
 /// feeds' own threads.
@@ -18,9 +25,44 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
   private static final Failure LEFT = new Failure.Unavailable("the client has left");
 
   private final Feeds feeds;
+  private final ClusterAdmin admin;
+  private final Duration timeout;
 
-  FeedsService(Feeds feeds) {
+  /// One change at a time, so that users cannot crowd out other changes of the cluster state.
+  private final Semaphore protecting = new Semaphore(1);
+
+  FeedsService(Feeds feeds, ClusterAdmin admin, Duration timeout) {
     this.feeds = feeds;
+    this.admin = admin;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public void protectFeed(
+      ProtectFeedRequest request, StreamObserver<ProtectFeedResponse> observer) {
+    if (observer instanceof ServerCallStreamObserver<?> call) {
+      // With a handler set, answering a call that the client has cancelled does not throw.
+      call.setOnCancelHandler(() -> {});
+    }
+    Caller caller = Doorkeeper.caller();
+    Thread.ofVirtual()
+        .name("halcyon-feed-protection")
+        .start(() -> AdminService.answer(observer, () -> protect(request, caller)));
+  }
+
+  private ProtectFeedResponse protect(ProtectFeedRequest request, Caller caller) {
+    HistoryChange change = feeds.protection(request, caller);
+    if (!protecting.tryAcquire()) {
+      throw new HalcyonException(
+          new Failure.Overloaded(
+              "another feed's protection is being changed", Duration.ofMillis(100)));
+    }
+    try {
+      var _ = admin.changeHistory(change, timeout);
+      return ProtectFeedResponse.getDefaultInstance();
+    } finally {
+      protecting.release();
+    }
   }
 
   @Override

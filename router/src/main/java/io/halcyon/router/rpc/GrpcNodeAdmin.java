@@ -1,10 +1,15 @@
 package io.halcyon.router.rpc;
 
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractBlockingStub;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.internal.v1.NodeHistoryGrpc;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.CompareReplicasRequest;
 import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
@@ -90,10 +95,21 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
     return call(timeout, stub -> stub.compareReplicas(request));
   }
 
+  @Override
+  public ClusterState changeHistory(HistoryChange change, Duration timeout) {
+    return call(NodeHistoryGrpc::newBlockingStub, timeout, stub -> stub.changeHistory(change));
+  }
+
   private <R> R call(Duration timeout, Function<AdminGrpc.AdminBlockingStub, R> method) {
+    return call(AdminGrpc::newBlockingStub, timeout, method);
+  }
+
+  private <S extends AbstractBlockingStub<S>, R> R call(
+      Function<Channel, S> stubs, Duration timeout, Function<S, R> method) {
     try {
       return method.apply(
-          AdminGrpc.newBlockingStub(channels.to(address))
+          stubs
+              .apply(channels.to(address))
               .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     } catch (StatusRuntimeException e) {
       throw new HalcyonException(Failures.fromException(e), e);

@@ -105,11 +105,13 @@ public final class RouterServer implements AutoCloseable {
             .service(new LeasesService(blocking, new Leases(services.blocking())).bindService())
             .service(new LocksService(blocking, services.locks()).bindService())
             .service(new SqlService(services.sql()).bindService())
-            .service(new FeedsService(services.feeds()).bindService())
+            .service(
+                new FeedsService(services.feeds(), services.admin(), ADMIN_TIMEOUT).bindService())
             .blocking(new AdminService(services.admin(), ADMIN_TIMEOUT).bindService())
             .blocking(
                 new BackupService(services.exporter(), services.loader(), services.tables())
                     .bindService())
+            .blocking(new HistoryService(services.admin(), ADMIN_TIMEOUT).bindService())
             .frames(frames)
             .bounded(services.room(), services.incoming(), _ -> true)
             .start();

@@ -30,6 +30,11 @@ public final class AdminConnection implements AutoCloseable {
     this.calls = new RouterCalls(routers, timeout);
   }
 
+  /// Returns the History service over the same connections.
+  public HistoryConnection history() {
+    return new HistoryConnection(calls);
+  }
+
   public GetClusterResponse cluster() {
     return call(stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
   }

@@ -1,0 +1,66 @@
+package io.halcyon.cli.feed;
+
+import io.halcyon.client.FeedBatch;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Keeps a named protection at a sink's committed position, so that the feed can resume long after
+/// the command has ended. The protection may trail the sink, which only keeps more history.
+///
+/// Owned by one thread.
+final class SinkProtection implements AutoCloseable {
+  /// Each move changes the cluster state.
+  private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final HalcyonClient client;
+  private final String name;
+  private final Consumer<String> messages;
+  private long dueNanos = SystemClock.INSTANCE.monotonicNanos();
+  private String unprotected = "";
+  private boolean ended;
+
+  /// @param messages takes lines for the operator
+  SinkProtection(HalcyonClient client, String name, Consumer<String> messages) {
+    this.client = client;
+    this.name = name;
+    this.messages = messages;
+  }
+
+  /// The sink has committed a batch.
+  void committed(FeedBatch batch) {
+    unprotected = batch.position();
+    ended = batch.ended();
+    long now = SystemClock.INSTANCE.monotonicNanos();
+    if (now - dueNanos >= 0) {
+      dueNanos = now + INTERVAL_NANOS;
+      move();
+    }
+  }
+
+  private void move() {
+    try {
+      if (ended) {
+        client.releaseFeed(name);
+      } else {
+        client.protectFeed(name, unprotected);
+      }
+      unprotected = "";
+    } catch (HalcyonException e) {
+      // Before an upgrade is finalized, feeds work without protections.
+      if (!(e.failure() instanceof Failure.Unsupported)) {
+        messages.accept("warning: the feed's position was not protected: " + e.failure().message());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (!unprotected.isEmpty()) {
+      move();
+    }
+  }
+}
