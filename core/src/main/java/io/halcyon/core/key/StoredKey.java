@@ -1,7 +1,10 @@
 package io.halcyon.core.key;
 
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Tokens;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// Keys as they are stored and as they travel in frames: a keyspace byte, then the rest. Unsigned
@@ -12,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// columns, whose offset is counted from their first byte. That the key says where it is lets
 /// everybody find a key's shard who knows nothing of tables; it stands last, where it cannot
 /// disturb the order.
+///
+/// A *pinned* table's storage id is `011 | placement group (6 bits) | serial (23 bits)`, and its
+/// keys have tokens of that group.
 public final class StoredKey {
   public static final byte SYSTEM = 0;
   public static final byte KV = 1;
@@ -29,7 +35,74 @@ public final class StoredKey {
   /// Bytes after the columns of a SQL key.
   public static final int SQL_TRAILER_BYTES = 4;
 
+  /// How many storage ids a placement group has.
+  public static final int GROUP_STORAGE_IDS = 1 << 23;
+
+  private static final int PINNED_STORAGE_IDS = 0x6000_0000;
+
+  /// The index of keys that consist of a hash; see {@link #withoutValues}.
+  private static final short HASH_INDEX = -1;
+
+  private static final int HASH_KEY_BYTES = SQL_PREFIX_BYTES + Long.BYTES;
+
   private StoredKey() {}
+
+  /// Returns the placement group of a storage id; 0 if it is not pinned.
+  public static int groupOf(int storageId) {
+    return storageId < PINNED_STORAGE_IDS
+        ? PlacementGroups.UNPINNED
+        : (storageId - PINNED_STORAGE_IDS) / GROUP_STORAGE_IDS;
+  }
+
+  /// Returns the lowest storage id of a placement group other than 0.
+  public static int firstStorageId(int group) {
+    return PINNED_STORAGE_IDS + group * GROUP_STORAGE_IDS;
+  }
+
+  /// Returns the placement group of a stored key, or of a prefix that includes the storage id.
+  public static int group(byte[] stored) {
+    return group(stored, 0, stored.length);
+  }
+
+  private static int group(byte[] buffer, int offset, int length) {
+    return length > Integer.BYTES && buffer[offset] == SQL
+        ? groupOf((int) KeyEncoder.INT.get(buffer, offset + 1))
+        : PlacementGroups.UNPINNED;
+  }
+
+  /// Returns the placement group of all keys of a range; empty if they may be in several.
+  ///
+  /// @param end exclusive; null for no end
+  public static OptionalInt groupOfRange(byte[] start, byte @Nullable [] end) {
+    int group = group(start);
+    boolean one =
+        (end != null && Arrays.compareUnsigned(end, groupStart(group + 1)) <= 0)
+            || Arrays.compareUnsigned(start, groupStart(PlacementGroups.MAX + 1)) >= 0;
+    return one ? OptionalInt.of(group) : OptionalInt.empty();
+  }
+
+  private static byte[] groupStart(int group) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(SQL).putInt(firstStorageId(group)).array();
+  }
+
+  /// Returns a key with the same token that contains no column value of a pinned key, and may
+  /// therefore be stored outside its group. Returns an unpinned key unchanged.
+  public static byte[] withoutValues(byte[] stored) {
+    if (group(stored) == PlacementGroups.UNPINNED) {
+      return stored;
+    }
+    return ByteBuffer.allocate(HASH_KEY_BYTES)
+        .put(stored, 0, 1 + Integer.BYTES)
+        .putShort(HASH_INDEX)
+        .putLong(PlacementGroups.hash(token(stored)))
+        .array();
+  }
+
+  /// Returns the token of the SQL keys that have a distribution part and the storage id of
+  /// `prefix`.
+  public static long partToken(byte[] prefix, byte[] part) {
+    return PlacementGroups.token(group(prefix), Tokens.of(part, 0, part.length));
+  }
 
   /// Returns the stored form of a user's KV key.
   public static byte[] kv(byte[] userKey) {
@@ -66,6 +139,21 @@ public final class StoredKey {
     if (length == 0 || buffer[offset] != SQL) {
       return Tokens.ofKey(buffer, offset + 1, length - 1);
     }
+    int group = group(buffer, offset, length);
+    if (group == PlacementGroups.UNPINNED) {
+      return partHash(buffer, offset, length);
+    }
+    boolean hashed =
+        length == HASH_KEY_BYTES
+            && (short) KeyEncoder.SHORT.get(buffer, offset + 1 + Integer.BYTES) == HASH_INDEX;
+    return PlacementGroups.token(
+        group,
+        hashed
+            ? (long) KeyEncoder.LONG.get(buffer, offset + SQL_PREFIX_BYTES)
+            : partHash(buffer, offset, length));
+  }
+
+  private static long partHash(byte[] buffer, int offset, int length) {
     int columns = length - SQL_PREFIX_BYTES - SQL_TRAILER_BYTES;
     if (columns >= 0) {
       int trailer = offset + length - SQL_TRAILER_BYTES;

@@ -21,10 +21,17 @@ import java.util.stream.IntStream;
 /// owns the tokens from its own up to the next entry's, exclusive; the last one wraps around to the
 /// first.
 ///
+/// A vnode ends with its {@link PlacementGroups placement group}, and the tokens of a group without
+/// vnodes have no owner. Adding, removing and evening shards never moves a vnode between groups.
+///
 /// Immutable and thread-safe. Source of the idea: Karger et al. 1997 (consistent hashing), virtual
 /// nodes as in Dynamo (2007) section 6.2, strategy 3 (equal-sized partitions), which needs no
 /// random tokens for balance.
 public final class Ring {
+  /// Stands for the owner of tokens that have none. No shard has this id, so a router treats it
+  /// like a shard that has been removed: it sends nothing, and waits for a newer ring.
+  public static final int NO_OWNER = (1 << 20) + 1;
+
   /// A newcomer's share is at least this many vnodes, so that rounding them costs little balance.
   private static final int SHARE_VNODES_MIN = 8;
 
@@ -116,12 +123,14 @@ public final class Ring {
 
   /// Returns the shard that owns a token.
   public ShardId ownerOf(long token) {
-    return new ShardId(shards[entryOf(token)]);
+    return new ShardId(ownerIdOf(token));
   }
 
   /// Returns the raw id of the owning shard; for hot paths.
   public int ownerIdOf(long token) {
-    return shards[entryOf(token)];
+    int entry = entryOf(token);
+    int group = PlacementGroups.ofToken(token);
+    return group == PlacementGroups.UNPINNED || group == group(entry) ? shards[entry] : NO_OWNER;
   }
 
   /// Returns the index of the entry that owns a token.
@@ -139,13 +148,83 @@ public final class Ring {
     return high < 0 ? tokens.length - 1 : high;
   }
 
-  /// Returns the ring in which `added` has taken its share evenly from all others, which have
-  /// weight 1; epoch one higher. See {@link #withShard(ShardId, Map)}.
+  /// Returns the placement group of an entry.
+  public int group(int entry) {
+    return PlacementGroups.ofToken(tokens[entry]);
+  }
+
+  /// Returns the placement groups that have vnodes, ascending.
+  public List<Integer> groups() {
+    return IntStream.range(0, size()).map(this::group).distinct().boxed().toList();
+  }
+
+  /// @throws IllegalArgumentException if the shard is not on the ring
+  public int groupOf(ShardId shard) {
+    return IntStream.range(0, size())
+        .filter(entry -> shards[entry] == shard.value())
+        .map(this::group)
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("shard " + shard + " is not on the ring"));
+  }
+
+  /// Returns one group's vnodes, stretched to a whole ring.
+  public Ring ofGroup(int group) {
+    int[] entries = IntStream.range(0, size()).filter(entry -> group(entry) == group).toArray();
+    return of(
+        epoch,
+        Arrays.stream(entries).mapToLong(entry -> PlacementGroups.hash(tokens[entry])).toArray(),
+        Arrays.stream(entries).map(entry -> shards[entry]).toArray());
+  }
+
+  /// Reverses {@link #ofGroup}: returns the ring with a group's vnodes, and the epoch, from `part`.
+  public Ring withGroup(int group, Ring part) {
+    SortedMap<Long, Integer> all = entriesOutside(group);
+    for (int i = 0; i < part.size(); i++) {
+      all.put(PlacementGroups.token(group, part.tokens[i]), part.shards[i]);
+    }
+    return ofEntries(part.epoch, all);
+  }
+
+  /// Returns the ring in which a group's tokens have no owner, epoch one higher.
+  public Ring withoutGroup(int group) {
+    return ofEntries(new Epoch(epoch.value() + 1), entriesOutside(group));
+  }
+
+  private SortedMap<Long, Integer> entriesOutside(int group) {
+    SortedMap<Long, Integer> entries = new TreeMap<>(Long::compareUnsigned);
+    for (int i = 0; i < size(); i++) {
+      if (group(i) != group) {
+        entries.put(tokens[i], shards[i]);
+      }
+    }
+    return entries;
+  }
+
+  private static Ring ofEntries(Epoch epoch, SortedMap<Long, Integer> entries) {
+    return new Ring(
+        epoch,
+        entries.keySet().stream().mapToLong(Long::longValue).toArray(),
+        entries.values().stream().mapToInt(Integer::intValue).toArray());
+  }
+
+  /// Returns an entry's last token. A ring without groups keeps the reserved tokens in its last
+  /// vnode, where releases before cluster version 15 may look for a key.
+  long lastToken(int entry) {
+    int group = group(entry);
+    if (entry + 1 < size()) {
+      return group(entry + 1) == group ? tokens[entry + 1] - 1 : PlacementGroups.last(group);
+    }
+    return group == PlacementGroups.UNPINNED ? -1L : PlacementGroups.last(group);
+  }
+
+  /// Returns the ring in which `added` has taken its share evenly from all unpinned shards, which
+  /// have weight 1; epoch one higher. See {@link #withShard(ShardId, Map)}.
   public Ring withShard(ShardId added, double weight) {
+    Ring part = ofGroup(PlacementGroups.UNPINNED);
     Map<ShardId, Double> weights = new TreeMap<>();
-    shards().forEach(shard -> weights.put(shard, 1.0));
+    part.shards().forEach(shard -> weights.put(shard, 1.0));
     weights.put(added, weight);
-    return withShard(added, weights);
+    return withGroup(PlacementGroups.UNPINNED, part.withShard(added, weights));
   }
 
   /// Returns the ring in which `added` has taken its share from the others, epoch one higher.
@@ -155,7 +234,7 @@ public final class Ring {
   /// their own share. If the fair share were only a few vnodes, each vnode is split in two first,
   /// which moves nothing.
   ///
-  /// @param weights of all shards on the ring and of `added`, each positive
+  /// @param weights of all shards on the ring, which has one group, and of `added`, each positive
   public Ring withShard(ShardId added, Map<ShardId, Double> weights) {
     if (counts().containsKey(added.value())) {
       throw new IllegalArgumentException("shard " + added + " is on the ring already");
@@ -186,19 +265,21 @@ public final class Ring {
     return new Ring(new Epoch(epoch.value() + 1), tokens, moved);
   }
 
-  /// Returns the ring in which the vnodes of `removed` have gone evenly to the others, which have
-  /// weight 1; epoch one higher.
+  /// Returns the ring in which the vnodes of `removed` have gone evenly to the others of its group,
+  /// which have weight 1; epoch one higher.
   public Ring withoutShard(ShardId removed) {
+    int group = shards().contains(removed) ? groupOf(removed) : PlacementGroups.UNPINNED;
+    Ring part = ofGroup(group);
     Map<ShardId, Double> weights = new TreeMap<>();
-    shards().forEach(shard -> weights.put(shard, 1.0));
+    part.shards().forEach(shard -> weights.put(shard, 1.0));
     weights.remove(removed);
-    return withoutShard(removed, weights);
+    return withGroup(group, part.withoutShard(removed, weights));
   }
 
   /// Returns the ring in which the vnodes of `removed` have gone to those who lack most of their
   /// share, epoch one higher. No other vnode moves.
   ///
-  /// @param weights of all shards that stay, each positive
+  /// @param weights of all shards that stay on the ring, which has one group, each positive
   public Ring withoutShard(ShardId removed, Map<ShardId, Double> weights) {
     Map<Integer, Integer> counts = counts();
     if (counts.remove(removed.value()) == null || counts.isEmpty()) {
@@ -235,9 +316,17 @@ public final class Ring {
     return new Ring(newEpoch, tokens, after);
   }
 
-  /// Returns the ring in which every shard has the same number of vnodes, or one more; no vnode
-  /// moves that need not.
+  /// Returns the ring in which every shard of a group has the same number of vnodes, or one more;
+  /// no vnode moves that need not.
   public Ring evened() {
+    Ring even = this;
+    for (int group : groups()) {
+      even = even.withGroup(group, ofGroup(group).evenedAsOneGroup());
+    }
+    return even;
+  }
+
+  private Ring evenedAsOneGroup() {
     Map<Integer, Integer> counts = counts();
     int least = size() / counts.size();
     NavigableSet<Integer> byCount =
@@ -272,12 +361,16 @@ public final class Ring {
   }
 
   /// Returns an equivalent ring in which a shard has at least two vnodes; empty if that ring would
-  /// be too large. All vnodes stay equally wide.
+  /// be too large. All vnodes of its group stay equally wide.
   public Optional<Ring> refinedFor(ShardId shard) {
     if (vnodesOf(shard).size() > 1) {
       return Optional.of(this);
     }
-    return size() <= VNODES_MAX / 2 ? Optional.of(halved()) : Optional.empty();
+    int group = groupOf(shard);
+    Ring part = ofGroup(group);
+    return size() + part.size() <= VNODES_MAX
+        ? Optional.of(withGroup(group, part.halved()))
+        : Optional.empty();
   }
 
   /// Returns the same ring under another epoch.
@@ -294,10 +387,7 @@ public final class Ring {
     for (int i = 0; i < size(); i++) {
       all.put(tokens[i], shards[i]);
     }
-    return new Ring(
-        epoch,
-        all.keySet().stream().mapToLong(Long::longValue).toArray(),
-        all.values().stream().mapToInt(Integer::intValue).toArray());
+    return ofEntries(epoch, all);
   }
 
   /// Returns the tokens of the entries that begin at some tokens.
@@ -320,7 +410,7 @@ public final class Ring {
     SortedSet<Integer> owners = new TreeSet<>();
     for (int range = 0; range < wanted.size(); range++) {
       int entry = entryOf(wanted.first(range));
-      owners.add(shards[entry]);
+      owners.add(ownerIdOf(wanted.first(range)));
       // What lies before the first entry belongs to the last one.
       int next = Long.compareUnsigned(wanted.first(range), tokens[0]) < 0 ? 0 : entry + 1;
       for (;
@@ -342,10 +432,7 @@ public final class Ring {
       halves.put(tokens[i], shards[i]);
       halves.put(tokens[i] + half, shards[i]);
     }
-    return new Ring(
-        epoch,
-        halves.keySet().stream().mapToLong(Long::longValue).toArray(),
-        halves.values().stream().mapToInt(Integer::intValue).toArray());
+    return ofEntries(epoch, halves);
   }
 
   public Epoch epoch() {

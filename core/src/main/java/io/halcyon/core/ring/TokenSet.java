@@ -45,7 +45,7 @@ public final class TokenSet {
     }
     for (int i = 0; i <= last; i++) {
       if (chosen.test(i)) {
-        ranges.add(new long[] {ring.token(i), i == last ? -1L : ring.token(i + 1) - 1});
+        ranges.add(new long[] {ring.token(i), ring.lastToken(i)});
       }
     }
     return of(ranges);

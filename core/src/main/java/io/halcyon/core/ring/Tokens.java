@@ -13,9 +13,10 @@ public final class Tokens {
 
   private Tokens() {}
 
-  /// Returns the token of a distribution part.
+  /// Returns the token of an unpinned key's distribution part.
   public static long of(byte[] part, int offset, int length) {
-    return XXH3.hashBytesToLong(part, offset, length);
+    return PlacementGroups.token(
+        PlacementGroups.UNPINNED, XXH3.hashBytesToLong(part, offset, length));
   }
 
   /// Returns the token of a user's KV key (without keyspace byte).

@@ -108,12 +108,13 @@ class RingTest {
 
   @Test
   void tokensBelowTheFirstEntryBelongToTheLast() {
-    Ring ring = Ring.of(new Epoch(1), new long[] {10, -5}, new int[] {1, 2});
+    Ring ring = Ring.of(new Epoch(1), new long[] {10, -5L << 32}, new int[] {1, 2});
     assertThat(ring.ownerOf(9)).isEqualTo(new ShardId(2));
     assertThat(ring.ownerOf(10)).isEqualTo(new ShardId(1));
-    assertThat(ring.ownerOf(-6)).isEqualTo(new ShardId(1));
-    assertThat(ring.ownerOf(-5)).isEqualTo(new ShardId(2));
-    assertThat(ring.ownerOf(-1)).isEqualTo(new ShardId(2));
+    assertThat(ring.ownerOf((-5L << 32) - 1)).isEqualTo(new ShardId(1));
+    assertThat(ring.ownerOf(-5L << 32)).isEqualTo(new ShardId(2));
+    assertThat(ring.ownerOf(PlacementGroups.last(PlacementGroups.UNPINNED)))
+        .isEqualTo(new ShardId(2));
   }
 
   @Test

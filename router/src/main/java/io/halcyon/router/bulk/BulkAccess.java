@@ -5,7 +5,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.ring.Tokens;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
@@ -112,7 +111,7 @@ public final class BulkAccess {
                     .setLimitBytes(PAGE_BYTES)
                     .setKeysOnly(true))
             .build();
-    long token = Tokens.of(prefix, 0, 0);
+    long token = StoredKey.partToken(prefix, new byte[0]);
     ShardScanResponse found =
         calls
             .followingRing(map ->
@@ -133,17 +132,18 @@ public final class BulkAccess {
           .map(ByteString::copyFrom)
           .forEach(request::addPrefixes);
       bytes +=
-          askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build()).stream()
+          askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build(), prefixes)
+              .stream()
               .mapToLong(CallResult::getShardSize)
               .sum();
     }
     return bytes;
   }
 
-  private List<CallResult> askAll(OpKind kind, Call call) {
+  private List<CallResult> askAll(OpKind kind, Call call, List<byte[]> prefixes) {
     return calls.followingRing(map -> {
       List<CompletableFuture<CallResult>> answers =
-          map.ringShards().stream()
+          map.shardsOfPrefixes(prefixes).stream()
               .map(shard -> calls.ask(kind, call, shard, map.epoch()))
               .toList();
       return answers.stream().map(ShardCalls::await).toList();
@@ -179,11 +179,13 @@ public final class BulkAccess {
     ShardMap map = calls.map();
     byte[] part = range.part();
     List<Integer> shards =
-        part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
+        part == null
+            ? map.shardsOf(range.start(), range.end())
+            : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
     return new RunningScan(calls, map, shards, range, fragment, meter, pagesAhead, shares, pusher);
   }
 
-  /// Removes all keys of a range on all shards.
+  /// Removes all keys of a range within one storage id.
   ///
   /// @throws HalcyonException with `OutOfRange` as long as one of them may be read at `readUntil`,
   ///   or while tokens move: it is to be done again later
@@ -197,7 +199,7 @@ public final class BulkAccess {
                     .setReadUntil(readUntil))
             .build();
     ClusterState before = calls.map().state();
-    var _ = askAll(OpKind.WRITE_CALL, call);
+    var _ = askAll(OpKind.WRITE_CALL, call, List.of(start));
     if (before.hasTokenMove()
         || before.hasSplit()
         || before.getLastShard() != calls.map().state().getLastShard()

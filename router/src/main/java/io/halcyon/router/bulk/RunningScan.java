@@ -3,6 +3,9 @@ package io.halcyon.router.bulk;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.wire.OpKind;
@@ -255,6 +258,9 @@ public final class RunningScan implements ShardScan {
     }
     parts.remove(part);
     TokenSet left = part.tokens == null ? part.map.tokensOf(part.shard) : part.tokens;
+    if (part.shard == Ring.NO_OWNER) {
+      left = PlacementGroups.tokens(StoredKey.group(part.start.toByteArray()));
+    }
     for (int shard : map.ownersOf(left)) {
       TokenSet owned = map.tokensOf(shard);
       TokenSet own = left.intersection(owned);

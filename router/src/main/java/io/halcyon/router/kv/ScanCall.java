@@ -104,7 +104,7 @@ final class ScanCall {
       }
       generation++;
       epoch = map.epoch();
-      shards = merge.remainingIsEmpty() ? List.of() : map.ringShards();
+      shards = merge.remainingIsEmpty() ? List.of() : map.unpinnedShards();
       asked = new boolean[shards.size()];
       merge.restart(shards.size());
     }

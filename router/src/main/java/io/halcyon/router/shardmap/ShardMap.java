@@ -3,6 +3,7 @@ package io.halcyon.router.shardmap;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.ClusterState;
@@ -12,6 +13,7 @@ import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// version. Thread-safe.
 public final class ShardMap {
   /// Shard ids index an array; the cluster hands them out one after the other.
-  static final int SHARD_ID_MAX = 1 << 20;
+  static final int SHARD_ID_MAX = Ring.NO_OWNER - 1;
 
   static final ShardMap EMPTY =
       new ShardMap(ClusterState.getDefaultInstance(), null, List.of(), Map.of());
@@ -31,6 +33,7 @@ public final class ShardMap {
   private final @Nullable Ring ring;
   private final Map<Long, String> addresses;
   private final List<Integer> ringShards;
+  private final Map<Integer, List<Integer>> groupShards;
   private final Set<Long> down;
   private final @Nullable ShardRoute[] routes;
   private final long[] ownedEpochs;
@@ -50,6 +53,7 @@ public final class ShardMap {
             .map(NodeRecord::getId)
             .collect(Collectors.toUnmodifiableSet());
     this.ringShards = ringShards;
+    this.groupShards = byGroup(state, ringShards);
     int greatest = state.getShardsList().stream().mapToInt(ShardRecord::getId).max().orElse(-1);
     this.routes = new ShardRoute[greatest + 1];
     this.ownedEpochs = new long[greatest + 1];
@@ -83,6 +87,16 @@ public final class ShardMap {
       map.routes[shard.getId()] = routeOf(shard, previous);
     }
     return map;
+  }
+
+  private static Map<Integer, List<Integer>> byGroup(ClusterState state, List<Integer> shards) {
+    Map<Integer, Integer> groups = new HashMap<>();
+    state.getShardsList().forEach(shard -> groups.put(shard.getId(), shard.getGroup()));
+    return shards.stream()
+        .collect(
+            Collectors.groupingBy(
+                shard -> groups.getOrDefault(shard, PlacementGroups.UNPINNED),
+                Collectors.toUnmodifiableList()));
   }
 
   private static List<Integer> shardsOn(@Nullable Ring ring) {
@@ -161,6 +175,38 @@ public final class ShardMap {
   /// Returns the shards on the ring, ascending.
   public List<Integer> ringShards() {
     return ringShards;
+  }
+
+  /// Returns the shards of key-value pairs, the catalog and unpinned tables, ascending.
+  public List<Integer> unpinnedShards() {
+    return groupShards.getOrDefault(PlacementGroups.UNPINNED, List.of());
+  }
+
+  /// Returns the shards that may have keys of a range, ascending; {@link Ring#NO_OWNER} for a
+  /// placement group that this version does not know.
+  ///
+  /// @param end exclusive; null for no end
+  public List<Integer> shardsOf(byte[] start, byte @Nullable [] end) {
+    if (groupShards.size() <= 1 && StoredKey.group(start) == PlacementGroups.UNPINNED) {
+      return ringShards;
+    }
+    OptionalInt group = StoredKey.groupOfRange(start, end);
+    return group.isEmpty()
+        ? ringShards
+        : groupShards.getOrDefault(group.getAsInt(), List.of(Ring.NO_OWNER));
+  }
+
+  /// Like {@link #shardsOf}, for keys whose placement group may have been removed. The unpinned
+  /// shards answer for an unknown group: they have no such keys, and one refuses a map that is
+  /// older than the group.
+  public List<Integer> shardsOfPrefixes(List<byte[]> prefixes) {
+    return prefixes.stream()
+        .map(prefix -> shardsOf(prefix, StoredKey.prefixEnd(prefix)))
+        .distinct()
+        .flatMap(shards -> (shards.contains(Ring.NO_OWNER) ? unpinnedShards() : shards).stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /// Returns the id of the shard that owns a token.

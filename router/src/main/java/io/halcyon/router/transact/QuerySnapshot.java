@@ -2,7 +2,7 @@ package io.halcyon.router.transact;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.ring.Tokens;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -91,7 +91,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     Statement.Scan scan = SqlReads.scan(request, false);
     byte[] part = request.part();
     if (part != null) {
-      routing.colocated(scan.span(), Tokens.of(part, 0, part.length));
+      routing.colocated(scan.span(), StoredKey.partToken(scan.span().start().bytes(), part));
     }
     Answer.Rows rows = read(scan);
     return rows == null ? coordinated().scan(request) : SqlReads.page(request, rows);

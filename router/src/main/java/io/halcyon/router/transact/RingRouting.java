@@ -68,7 +68,10 @@ final class RingRouting implements Routing {
     if (known != null && within(span, known.getValue().end())) {
       return List.of(new ShardId(ofStatement.ownerOf(known.getValue().token())));
     }
-    return ofStatement.ringShards().stream().map(ShardId::new).toList();
+    Key end = span.end();
+    return ofStatement.shardsOf(span.start().bytes(), end == null ? null : end.bytes()).stream()
+        .map(ShardId::new)
+        .toList();
   }
 
   private static boolean within(Span span, @Nullable Key end) {

@@ -6,7 +6,6 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.ring.Tokens;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
@@ -162,7 +161,7 @@ final class StoredTransaction implements StorageTransaction {
 
   private void colocated(Span span, byte @Nullable [] part) {
     if (part != null) {
-      long token = Tokens.of(part, 0, part.length);
+      long token = StoredKey.partToken(span.start().bytes(), part);
       driver.strand().execute(() -> driver.colocated(span, token));
     }
   }

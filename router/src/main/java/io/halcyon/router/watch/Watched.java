@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchRangeRequest;
@@ -169,7 +170,8 @@ public record Watched(
   List<Integer> shards(ShardMap map) {
     ByteString known = place;
     if (known == null && (prefix || isFeed())) {
-      return map.ringShards();
+      return map.shardsOfPrefixes(
+          Lists.map(isFeed() ? fed : List.of(key), ByteString::toByteArray));
     }
     return List.of(map.locate((known == null ? key : known).toByteArray()));
   }
