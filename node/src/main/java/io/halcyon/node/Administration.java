@@ -7,6 +7,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.placement.Placement;
+import io.halcyon.node.placement.RuleRecords;
 import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.replica.IntentStats;
 import io.halcyon.node.replica.Replica;
@@ -14,6 +15,8 @@ import io.halcyon.node.replica.Rings;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.node.system.HistoryHolds;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -186,6 +189,18 @@ final class Administration implements AdminService.Host {
             .systemLeader()
             .change(before -> ShardingRecords.afterCommand(before, plans.apply(before)));
     return plans.answer().toBuilder().setStateVersion(after.getVersion()).build();
+  }
+
+  @Override
+  public ChangePlacementResponse changePlacement(ChangePlacementRequest request) {
+    ClusterState after =
+        current()
+            .systemLeader()
+            .change(before -> RuleRecords.changed(before, request, node.nowMillis()));
+    var response = ChangePlacementResponse.newBuilder().setStateVersion(after.getVersion());
+    RuleRecords.named(after, request.getDefine().getName())
+        .ifPresent(rule -> response.setGroup(rule.getGroup()));
+    return response.build();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.Stalls;
+import io.halcyon.node.movement.GroupLifecycle;
 import io.halcyon.node.movement.LoadBalancer;
 import io.halcyon.node.movement.Purger;
 import io.halcyon.node.movement.ShardSplitter;
@@ -25,6 +26,7 @@ import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.rpc.state.Placements;
 import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +67,8 @@ final class Duties implements AutoCloseable {
   private final Runnable balancing;
   private final Runnable placing;
   private final Runnable splitting;
+  private final GroupLifecycle groups;
+  private final Runnable creatingGroup;
   private final TokenMover tokenMover;
   private final LoadBalancer loadBalancer;
   private final AutoSharder autoSharder;
@@ -89,6 +93,16 @@ final class Duties implements AutoCloseable {
         alone(
             () -> leadsSystem() && resources.view().current().hasSplit(),
             new ShardSplitter(new SystemRecords(), resources.peers())::round);
+    this.groups =
+        new GroupLifecycle(
+            new SystemRecords(),
+            resources.peers(),
+            resources.clock().physical()::millis,
+            resources.config().replica().gcWindow());
+    this.creatingGroup =
+        alone(
+            () -> leadsSystem() && Placements.isCreating(resources.view().current()),
+            groups::create);
     this.tokenMover =
         new TokenMover(new SystemRecords(), resources.peers(), resources.clock().physical());
     this.loadBalancer =
@@ -168,6 +182,8 @@ final class Duties implements AutoCloseable {
     }
     each(PLACE, placing);
     each(PLACE, splitting);
+    each(PLACE, creatingGroup);
+    alone(SWEEP, this::leadsSystem, groups::remove);
     Purger purger = new Purger(node.replicas(), resources.view(), resources.clock().physical());
     alone(PLACE, purger::needed, purger::delete);
     alone(PLACE, purger::needed, purger::compact);
@@ -332,6 +348,7 @@ final class Duties implements AutoCloseable {
   void stateChanged() {
     placing.run();
     splitting.run();
+    creatingGroup.run();
     if (resources
         .view()
         .node(node.identity().node())

@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.node.replica.Evaluation;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaMetrics;
@@ -12,6 +14,7 @@ import io.halcyon.node.replica.Serving;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
@@ -166,6 +169,11 @@ final class Holdings {
   /// @throws HalcyonException with `Unavailable` if this node has not heard of it, or the replica
   ///   cannot be opened
   synchronized void prepare(ShardId shard) {
+    Replica left = replicas.find(shard.value());
+    if (left != null && Removals.certain(shard).equals(left.problem())) {
+      // The shard has come back before this node saw a state without it.
+      drop(shard);
+    }
     if (replicas.find(shard.value()) != null) {
       return;
     }
@@ -188,7 +196,7 @@ final class Holdings {
   ///
   /// @param hosts the voters of a new shard; empty for a replica that waits to be a learner
   synchronized void open(ShardId shard, List<NodeId> hosts) {
-    if (replicas.find(shard.value()) != null) {
+    if (replicas.find(shard.value()) != null || lacksLabels(shard)) {
       return;
     }
     ReplicaMetrics metrics = resources.metrics().replica(shard);
@@ -215,6 +223,17 @@ final class Holdings {
     metrics.watch(replica);
     resources.metrics().watch(shard, () -> raft.store(shard).orElse(null));
     around.opened(replica);
+  }
+
+  /// The cluster may assign a replica by the labels of the node's previous start.
+  private boolean lacksLabels(ShardId shard) {
+    return resources
+        .view()
+        .shard(shard)
+        .filter(record ->
+            LabelChanges.breaksRule(
+                resources.view().current(), record, self.value(), resources.config().labels()))
+        .isPresent();
   }
 
   private void start(Replica replica, List<NodeId> hosts) {
@@ -245,6 +264,15 @@ final class Holdings {
     }
   }
 
+  /// The evidence of earlier damage must not outlast a pinned replica.
+  private boolean mayBePinned(ShardId shard) {
+    return resources
+        .view()
+        .shard(shard)
+        .map(record -> record.getGroup() != PlacementGroups.UNPINNED)
+        .orElse(resources.view().current().hasPlacement());
+  }
+
   private void drop(ShardId shard) {
     Replica replica = replicas.find(shard.value());
     replicas.remove(shard);
@@ -257,6 +285,11 @@ final class Holdings {
       Path store = resources.directory().stores().resolve(shard.toString());
       StoreHome.deleteCheckpoints(store);
       StoreHome.deleteTree(store);
+      if (mayBePinned(shard)) {
+        StoreHome.deleteTree(
+            resources.directory().root().resolve("damaged").resolve(shard.toString()));
+        raft.deleteRemovedLog(shard);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete what is left of " + shard, e);
     }

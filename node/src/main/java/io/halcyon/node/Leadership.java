@@ -2,6 +2,7 @@ package io.halcyon.node;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.node.liveness.Stalls;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.movement.TokenMover;
@@ -10,8 +11,10 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.raftstorage.log.LogStatus;
+import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,8 +67,8 @@ final class Leadership {
     this.steps = new ReplicaSteps(resources.view(), resources.peers());
   }
 
-  /// Installs the first ring's ownership in a shard that has none (rule R1). What a shard owns
-  /// later comes by movement only.
+  /// Installs the first ownership of a new cluster's or placement group's shard (rule R1). What a
+  /// shard owns later comes by movement only.
   void installOwnership(ShardId shard) {
     Replica replica = node.replicas().find(shard.value());
     if (replica == null || !replica.leading() || replica.ownedEpoch() != 0) {
@@ -75,7 +78,9 @@ final class Leadership {
     boolean first =
         state.getRing().getShardsList().contains(shard.value())
             && resources.view().shard(shard).filter(s -> s.getOwnedEpoch() == 0).isPresent();
-    if (first) {
+    // Readers of all shards have read up to this timestamp without the shard of a new group.
+    long minHlc = rule(shard).getMinHlc();
+    if (first && (minHlc == 0 || resources.clock().merge(minHlc))) {
       // Others may have changed since. The next round sees whether it was committed.
       var _ = replica.own().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
     }
@@ -115,7 +120,7 @@ final class Leadership {
   }
 
   /// Hands leadership to the preferred leader: the first replica whose node is up, not draining and
-  /// not slow.
+  /// not slow, in the leader zone if there is such a replica.
   void balance() {
     for (Replica replica : node.replicas().all()) {
       if (replica.distrusted()) {
@@ -206,8 +211,20 @@ final class Leadership {
         .map(view::node)
         .flatMap(Optional::stream)
         .filter(Leadership::shouldLead)
+        .sorted(leaderZoneFirst(shard))
         .map(n -> new NodeId(n.getId()))
         .findFirst();
+  }
+
+  private Comparator<NodeRecord> leaderZoneFirst(ShardId shard) {
+    PlacementRule rule = rule(shard);
+    return Comparator.comparing(host -> !Placements.prefersLeader(rule, host));
+  }
+
+  private PlacementRule rule(ShardId shard) {
+    ClusterView view = resources.view();
+    int group = view.shard(shard).map(ShardRecord::getGroup).orElse(PlacementGroups.UNPINNED);
+    return Placements.rule(view.current(), group);
   }
 
   private static boolean shouldLead(NodeRecord host) {
@@ -314,7 +331,9 @@ final class Leadership {
         .map(replica -> view.node(new NodeId(replica.getNode())))
         .flatMap(Optional::stream)
         .filter(Leadership::mayLead)
-        .sorted(Comparator.comparing(n -> !n.getSlow().isEmpty()))
+        .sorted(
+            Comparator.comparing((NodeRecord n) -> !n.getSlow().isEmpty())
+                .thenComparing(leaderZoneFirst(shard)))
         .map(n -> new NodeId(n.getId()))
         .filter(id -> !id.equals(node.identity().node()))
         .toList();

@@ -14,6 +14,7 @@ import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.placement.Bandwidth;
+import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.rpc.GrpcPeers;
@@ -254,6 +255,7 @@ public final class Node implements AutoCloseable {
   private void takePart() {
     try {
       NodeIdentity identity = directory.nextStart(findIdentity());
+      LabelChanges.check(saved, identity.node().value(), config.labels());
       directory.state().ifPresent(view::offer);
       synchronized (this) {
         if (!closed) {

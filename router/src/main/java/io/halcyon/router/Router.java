@@ -64,6 +64,7 @@ import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SqlEngine;
@@ -350,6 +351,10 @@ public final class Router implements AutoCloseable {
         "halcyon.router.shards.underreplicated",
         "Under-replicated shards",
         () -> ClusterFigures.underreplicated(view.current().state()));
+    metrics.gauge(
+        "halcyon.router.placement.rules.unmet",
+        "Placement rules that are not met",
+        () -> Placements.unmet(view.current().state()));
   }
 
   private void gauges(RouterMetrics metrics, Transactions transactions) {

@@ -22,6 +22,8 @@ import picocli.CommandLine.Spec;
       "  halcyon admin node decommission n4",
       "  halcyon admin shard add",
       "  halcyon admin rebalance status",
+      "  halcyon admin placement",
+      "  halcyon admin replication 5",
       "  halcyon admin upgrade status",
       "  halcyon admin hot",
       "  halcyon admin compare-replicas",
@@ -42,6 +44,8 @@ public final class AdminCommand implements Runnable {
         List.of(
             new Cluster(terminal),
             new TransferLeader(terminal),
+            new PlacementCommand(terminal),
+            new ReplicationCommand(terminal),
             new HotCommand(terminal),
             new CompareReplicasCommand(terminal),
             new UsersCommand(terminal))) {

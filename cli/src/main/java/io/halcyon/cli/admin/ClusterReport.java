@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.rpc.state.Placements;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -89,19 +90,23 @@ public final class ClusterReport {
         replicas.stream()
             .filter(r -> r.getNode() == node.getId() && r.getLeaderNode() == r.getNode())
             .count();
-    return Row.of("node", "n" + node.getId())
-        .with(
-            "state",
-            node.getLiveness().name().toLowerCase(Locale.ROOT)
-                + (node.getDraining() ? ", draining" : "")
-                + decommissioning(node))
-        .with("leads", leads)
-        .with("replicas", replicas(node.getId()))
-        .with("rpc", node.getRpcAddress())
-        .with("peer", node.getRaftAddress())
-        .with("http", node.getHttpAddress().isEmpty() ? null : node.getHttpAddress())
-        .with("starts", node.getIncarnation())
-        .with("release", node.getRelease().isEmpty() ? null : node.getRelease());
+    Row row =
+        Row.of("node", "n" + node.getId())
+            .with(
+                "state",
+                node.getLiveness().name().toLowerCase(Locale.ROOT)
+                    + (node.getDraining() ? ", draining" : "")
+                    + decommissioning(node))
+            .with("leads", leads)
+            .with("replicas", replicas(node.getId()))
+            .with("rpc", node.getRpcAddress())
+            .with("peer", node.getRaftAddress())
+            .with("http", node.getHttpAddress().isEmpty() ? null : node.getHttpAddress())
+            .with("starts", node.getIncarnation())
+            .with("release", node.getRelease().isEmpty() ? null : node.getRelease());
+    return state.getNodesList().stream().anyMatch(each -> each.getLabelsCount() > 0)
+        ? row.with("labels", Placements.text(node.getLabelsMap()))
+        : row;
   }
 
   private String decommissioning(NodeRecord node) {
@@ -133,21 +138,23 @@ public final class ClusterReport {
             .mapToLong(ReplicaStatus::getStoreBytes)
             .max()
             .orElse(0);
-    return Row.of("shard", "s" + shard.getId())
-        .with("share", shard.getId() == 0 ? "system" : share(shard.getId()))
-        .with("leader", leader == null ? null : "n" + leader.getNode())
-        .with(
-            "replicas",
-            shard.getReplicasList().stream()
-                .map(ReplicaRecord::getNode)
-                .sorted()
-                .map(id -> "n" + id)
-                .toList())
-        .with("moves", move(shard))
-        .with("term", leader == null ? null : leader.getTerm())
-        .with("commit", leader == null ? null : leader.getCommitIndex())
-        .with("lag", leader == null ? null : lag(shard.getId(), leader))
-        .with("store", ByteCount.show(largest));
+    Row row =
+        Row.of("shard", "s" + shard.getId())
+            .with("share", shard.getId() == 0 ? "system" : share(shard.getId()))
+            .with("leader", leader == null ? null : "n" + leader.getNode())
+            .with(
+                "replicas",
+                shard.getReplicasList().stream()
+                    .map(ReplicaRecord::getNode)
+                    .sorted()
+                    .map(id -> "n" + id)
+                    .toList())
+            .with("moves", move(shard))
+            .with("term", leader == null ? null : leader.getTerm())
+            .with("commit", leader == null ? null : leader.getCommitIndex())
+            .with("lag", leader == null ? null : lag(shard.getId(), leader))
+            .with("store", ByteCount.show(largest));
+    return PlacementCommand.withRule(row, state, shard);
   }
 
   /// Returns how many entries the slowest replica that answers is behind.

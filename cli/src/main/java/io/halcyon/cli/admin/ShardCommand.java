@@ -100,28 +100,32 @@ final class ShardCommand implements Runnable {
         List<Integer> owners = cluster.getState().getRing().getShardsList();
         Map<Integer, Long> vnodes =
             owners.stream().collect(Collectors.groupingBy(owner -> owner, Collectors.counting()));
+        Map<Integer, Double> shares = ClusterFigures.shares(cluster.getState().getRing());
         var replicas = ClusterFigures.byShard(cluster.getReplicasList());
         new Printer(terminal, options.format())
             .rows(
                 cluster.getState().getShardsList().stream()
                     .filter(shard -> shard.getId() != 0)
                     .map(shard ->
-                        row(
-                            shard,
-                            vnodes.getOrDefault(shard.getId(), 0L),
-                            owners.size(),
-                            replicas.apply(shard.getId())))
+                        PlacementCommand.withRule(
+                            row(
+                                shard,
+                                vnodes.getOrDefault(shard.getId(), 0L),
+                                shares.getOrDefault(shard.getId(), 0.0),
+                                replicas.apply(shard.getId())),
+                            cluster.getState(),
+                            shard))
                     .toList());
         return 0;
       }
     }
 
     private static Row row(
-        ShardRecord shard, long vnodes, int ringSize, List<ReplicaStatus> replicas) {
+        ShardRecord shard, long vnodes, double share, List<ReplicaStatus> replicas) {
       ReplicaStatus leader = ClusterFigures.leader(replicas, shard.getId());
       return Row.of("shard", "s" + shard.getId())
           .with("vnodes", vnodes)
-          .with("share", "%.1f %%".formatted(100.0 * vnodes / Math.max(1, ringSize)))
+          .with("share", "%.1f %%".formatted(100 * share))
           .with("leader", leader == null ? null : "n" + leader.getNode())
           .with("requests/s", leader == null ? null : Math.round(leader.getLoad().getRate()))
           .with("replicas", shard.getReplicasCount())

@@ -63,11 +63,7 @@ public final class LoadBalancer {
   }
 
   private static boolean quiet(ClusterState state) {
-    return state.hasRing()
-        && !state.hasRingChange()
-        && !state.hasTokenMove()
-        && !state.hasSplit()
-        && !TokenMoves.paused(state);
+    return state.hasRing() && !RingPlans.isChanging(state) && !TokenMoves.paused(state);
   }
 
   private void begin(ClusterState seen, Ring goal) {

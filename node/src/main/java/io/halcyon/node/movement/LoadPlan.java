@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Which virtual nodes the busiest shard should give to the idlest one. Pure.
+/// Which virtual nodes the busiest shard of a placement group should give to the idlest one. Pure.
 final class LoadPlan {
   /// Requests a second below which no shard is too busy for anything.
   static final double RATE_MIN = 1_000;
@@ -31,8 +31,13 @@ final class LoadPlan {
   ///
   /// @param rates requests a second for each virtual node, by its first token
   static Optional<Ring> better(Ring ring, Map<Long, Double> rates) {
+    return ring.groups().stream().flatMap(group -> better(ring, group, rates).stream()).findFirst();
+  }
+
+  private static Optional<Ring> better(Ring ring, int group, Map<Long, Double> rates) {
     Map<ShardId, Double> shards = new TreeMap<>(Comparator.comparingInt(ShardId::value));
     IntStream.range(0, ring.size())
+        .filter(i -> ring.group(i) == group)
         .forEach(i -> shards.merge(ring.shard(i), rate(ring, i, rates), Double::sum));
     double mean = shards.values().stream().mapToDouble(Double::doubleValue).sum() / shards.size();
     var busiest = Collections.max(shards.entrySet(), Map.Entry.comparingByValue());

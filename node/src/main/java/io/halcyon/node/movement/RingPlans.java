@@ -4,6 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.replica.Rings;
@@ -16,8 +17,10 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.Placements;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -66,7 +69,18 @@ public final class RingPlans {
         .build();
   }
 
+  /// Returns whether a change of the ring is in progress; there is one at a time.
+  public static boolean isChanging(ClusterState state) {
+    return state.hasSplit()
+        || state.hasRingChange()
+        || state.hasTokenMove()
+        || Placements.isCreating(state);
+  }
+
   private ClusterState planned(ClusterState state) {
+    if (Placements.isCreating(state)) {
+      throw invalid(GroupLifecycle.CREATING);
+    }
     if (state.hasSplit()) {
       throw invalid(
           "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
@@ -136,16 +150,22 @@ public final class RingPlans {
   }
 
   private ClusterState added(ClusterState state, Ring ring) {
-    List<Long> hosts = Placement.ofNewShard(state);
+    ClusterState founded = withNewShard(state, PlacementGroups.UNPINNED);
+    int id = founded.getLastShard();
+    return changed(founded, ring, ring.withShard(new ShardId(id), 1), 0, id);
+  }
+
+  /// Returns the state with an empty shard that is not on the ring yet.
+  public static ClusterState withNewShard(ClusterState state, int group) {
+    List<Long> hosts = Placement.ofNewShard(state, group);
     if (hosts.isEmpty()) {
       throw invalid("no active node can have a replica");
     }
     int id = lastShard(state) + 1;
-    ShardRecord.Builder shard = ShardRecord.newBuilder().setId(id).setFounded(true);
+    ShardRecord.Builder shard = ShardRecord.newBuilder().setId(id).setFounded(true).setGroup(group);
     hosts.forEach(
         host -> shard.addReplicas(ReplicaRecord.newBuilder().setNode(host).setGeneration(1)));
-    ClusterState founded = state.toBuilder().addShards(shard).setLastShard(id).build();
-    return changed(founded, ring, ring.withShard(new ShardId(id), 1), 0, id);
+    return state.toBuilder().addShards(shard).setLastShard(id).build();
   }
 
   static int lastShard(ClusterState state) {
@@ -155,6 +175,7 @@ public final class RingPlans {
   }
 
   private ClusterState changed(ClusterState state, Ring ring, Ring goal, int leaving, int added) {
+    requireSameGroups(state, goal);
     Ring now = ring.splitLike(goal);
     int vnodes = 0;
     for (int i = 0; i < now.size(); i++) {
@@ -177,6 +198,18 @@ public final class RingPlans {
                 .setBytesPerSecond(request.getBytesPerSecond())
                 .setLeaving(leaving))
         .build();
+  }
+
+  private static void requireSameGroups(ClusterState state, Ring goal) {
+    Map<Integer, Integer> groups =
+        state.getShardsList().stream()
+            .collect(Collectors.toMap(ShardRecord::getId, ShardRecord::getGroup));
+    for (int i = 0; i < goal.size(); i++) {
+      if (goal.group(i) != groups.getOrDefault(goal.shard(i).value(), PlacementGroups.UNPINNED)) {
+        throw invalid(
+            "the virtual node and shard " + goal.shard(i) + " are under different placement rules");
+      }
+    }
   }
 
   /// What has moved goes back, what is on its way turns round; a shard that was added ends.

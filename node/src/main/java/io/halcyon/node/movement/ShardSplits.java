@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.state.Placements;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class ShardSplits {
     if (state.hasSplit()) {
       return Optional.of(
           "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
+    }
+    if (Placements.isCreating(state)) {
+      return Optional.of(GroupLifecycle.CREATING);
     }
     if (state.hasRingChange() || state.hasTokenMove()) {
       return Optional.of("tokens are moving; wait for the move to finish, or undo it");
@@ -79,6 +83,7 @@ public final class ShardSplits {
                 .setId(child)
                 .addAllReplicas(replicas)
                 .setFounded(true)
+                .setGroup(record(state, parent.value()).getGroup())
                 .setOwnedEpoch(epoch)
                 .setSplitFrom(parent.value())
                 .setSplitEpoch(epoch))

@@ -1,11 +1,13 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.Placements;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,11 +29,16 @@ final class Layout {
     final List<ShardRecord> whole = new ArrayList<>();
   }
 
+  /// Outweighs every difference in spread.
+  private static final long LEADER_ZONE_SCORE = 1L << 32;
+
+  private final ClusterState state;
   private final Set<Long> leaving;
   private final Map<Long, NodeRecord> nodes = new LinkedHashMap<>();
   private final Map<Long, Assigned> assigned = new HashMap<>();
   private final FailureDomains domains;
   private final List<Long> targets;
+  private final Map<Integer, List<Long>> groupTargets = new HashMap<>();
   private final List<ShardRecord> settled = new ArrayList<>();
   private final List<ShardRecord> whole = new ArrayList<>();
   private final List<ShardRecord> changeable = new ArrayList<>();
@@ -41,6 +48,7 @@ final class Layout {
 
   /// @param lost nodes that are taken for lost
   Layout(ClusterState state, Set<Long> lost) {
+    this.state = state;
     this.leaving = new HashSet<>(lost);
     for (NodeRecord node : state.getNodesList()) {
       nodes.put(node.getId(), node);
@@ -117,7 +125,10 @@ final class Layout {
   /// Returns who will be the preferred leader when the shard's move is over; 0 if nobody.
   static long leader(ShardRecord shard) {
     long first = shard.getReplicasCount() == 0 ? 0 : shard.getReplicas(0).getNode();
-    return shard.hasMove() && shard.getMove().getFrom() == first ? shard.getMove().getTo() : first;
+    if (!shard.hasMove() || shard.getMove().getFrom() != first) {
+      return first;
+    }
+    return shard.getMove().getTo() == 0 ? hosts(shard).getFirst() : shard.getMove().getTo();
   }
 
   /// Leading the system shard is little work, and every node's lease hangs on it: it does not count
@@ -179,17 +190,44 @@ final class Layout {
     return targets;
   }
 
+  /// Returns the nodes that may be given replicas of a placement group.
+  List<Long> targets(int group) {
+    return groupTargets.computeIfAbsent(
+        group, _ -> targets.stream().filter(node -> allows(group, node)).toList());
+  }
+
+  /// Returns whether a node has the labels that a group requires.
+  boolean allows(int group, long node) {
+    return group == PlacementGroups.UNPINNED
+        || Placements.allows(Placements.rule(state, group), record(node).getLabelsMap());
+  }
+
+  /// Returns whether a node is in a group's leader zone; true if the group has none.
+  boolean prefersLeader(int group, long node) {
+    return group == PlacementGroups.UNPINNED
+        || Placements.prefersLeader(Placements.rule(state, group), record(node));
+  }
+
+  boolean hasLeaderZone(int group, Collection<Long> among) {
+    return group == PlacementGroups.UNPINNED
+        || among.stream().anyMatch(node -> prefersLeader(group, node));
+  }
+
+  private NodeRecord record(long node) {
+    return nodes.getOrDefault(node, NodeRecord.getDefaultInstance());
+  }
+
   int load(long node) {
     return assigned(node).replicas;
   }
 
   /// Returns the best place for one more replica of a shard whose others are on `others`: where it
   /// shares least with them, then where least is.
-  Optional<Long> place(Collection<Long> others) {
-    return targets().stream()
+  Optional<Long> place(int group, Collection<Long> others) {
+    return targets(group).stream()
         .filter(Predicate.not(others::contains))
         .max(
-            Comparator.<Long>comparingLong(target -> spread(with(others, target)))
+            Comparator.<Long>comparingLong(target -> score(group, with(others, target)))
                 .thenComparing(Comparator.comparingInt(this::load).reversed())
                 .thenComparing(Comparator.reverseOrder()));
   }
@@ -206,9 +244,11 @@ final class Layout {
     return rest;
   }
 
-  /// Returns how well replicas are spread over {@link FailureDomains}.
-  long spread(Collection<Long> among) {
-    return domains.spread(domains.of(among));
+  /// Rates the nodes of a shard: first by having one in the leader zone, then by their spread over
+  /// {@link FailureDomains}.
+  long score(int group, Collection<Long> among) {
+    return (hasLeaderZone(group, among) ? LEADER_ZONE_SCORE : 0)
+        + domains.spread(domains.of(among));
   }
 
   /// Returns those of {@link #whole} whose spread may not be the best.

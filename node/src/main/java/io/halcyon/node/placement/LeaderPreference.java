@@ -27,9 +27,14 @@ final class LeaderPreference {
     return state;
   }
 
-  /// Returns whether leaders would be more even if a node led the shard.
+  /// Returns whether a node should lead the shard: for the leader zone, or else to even leaders
+  /// out.
   static boolean betterLedBy(long node, ShardRecord shard, Layout layout) {
     long leader = Layout.leader(shard);
+    boolean inZone = layout.prefersLeader(shard.getGroup(), node);
+    if (inZone != layout.prefersLeader(shard.getGroup(), leader)) {
+      return inZone;
+    }
     return Layout.hasData(shard)
         && layout.leads(leader) - layout.leads(node) >= UNEVEN
         && layout.targets().containsAll(List.of(leader, node));

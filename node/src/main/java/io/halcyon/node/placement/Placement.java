@@ -1,19 +1,27 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Decides which replica moves next: away from nodes that are lost or leave, then where a shard has
-/// too few, then for better spread over zones, then for even load.
+/// Decides which replica moves next: out of a shard that has too many, away from nodes that are
+/// lost, leave or lack a rule's labels, then where a shard has too few, into a leader zone, for
+/// better spread over zones, and last for even load. A replica only ever moves to a node that its
+/// rule allows.
 ///
 /// Pure: the same state gives the same answer, whoever leads.
 public final class Placement {
@@ -34,7 +42,12 @@ public final class Placement {
   /// @param balance whether replicas move for balance, too
   public static ClusterState next(ClusterState state, Set<Long> lost, boolean balance) {
     Placement placement = new Placement(state, lost);
-    Optional<Move> move = placement.repair();
+    Optional<Move> move =
+        placement
+            .surplus()
+            .or(placement::repair)
+            .or(placement::missing)
+            .or(placement::intoLeaderZone);
     boolean paused =
         state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
     if (move.isEmpty() && balance && !paused) {
@@ -65,41 +78,52 @@ public final class Placement {
   /// The same of several nodes together.
   public static Optional<String> refusal(ClusterState state, Set<Long> nodes) {
     Layout without = new Layout(state, nodes);
-    int most =
-        state.getShardsList().stream()
-            .filter(shard -> !Collections.disjoint(Layout.hosts(shard), nodes))
-            .mapToInt(shard -> Layout.hosts(shard).size())
-            .max()
-            .orElse(0);
-    int left = without.targets().size();
-    return left >= most
-        ? Optional.empty()
-        : Optional.of(
-            "its shards have "
-                + most
-                + " replicas, and only "
-                + left
-                + " other nodes are active and stay: add a node first");
+    Map<Integer, Integer> replicasByGroup = new TreeMap<>();
+    state.getShardsList().stream()
+        .filter(shard -> !Collections.disjoint(Layout.hosts(shard), nodes))
+        .forEach(shard ->
+            replicasByGroup.merge(shard.getGroup(), Layout.hosts(shard).size(), Math::max));
+    for (Map.Entry<Integer, Integer> most : replicasByGroup.entrySet()) {
+      PlacementRule rule = Placements.rule(state, most.getKey());
+      int left = without.targets(most.getKey()).size();
+      if (left < most.getValue() && !Placements.isDropped(rule)) {
+        String labels =
+            rule.getLabelsCount() == 0 ? "" : " with " + Placements.text(rule.getLabelsMap());
+        return Optional.of(
+            "its shards have %d replicas, and only %d other nodes%s are active and stay: add a node first"
+                .formatted(most.getValue(), left, labels));
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns where to place the replicas of a new shard, the preferred leader first; none if no
   /// node is there for them.
   public static List<Long> ofNewShard(ClusterState state) {
+    return ofNewShard(state, PlacementGroups.UNPINNED);
+  }
+
+  /// The same for a shard of a placement group.
+  public static List<Long> ofNewShard(ClusterState state, int group) {
     Placement placement = new Placement(state, Set.of());
-    int targets = placement.layout.targets().size();
+    int targets = placement.layout.targets(group).size();
     int wanted =
         placement.replication(
             state.getShardsList().stream().mapToInt(ShardRecord::getReplicasCount).max().orElse(1));
-    int count = Math.min(wanted, targets % 2 == 0 ? Math.max(1, targets - 1) : targets);
+    int count = Math.min(wanted, Placements.oddFloor(targets));
     List<Long> hosts = List.of();
     while (hosts.size() < count) {
-      Optional<Long> next = placement.layout.place(hosts);
+      Optional<Long> next = placement.layout.place(group, hosts);
       if (next.isEmpty()) {
         break;
       }
       hosts = Layout.with(hosts, next.get());
     }
-    return hosts.stream().sorted(Comparator.comparingInt(placement.layout::leads)).toList();
+    return hosts.stream()
+        .sorted(
+            Comparator.comparing((Long host) -> !placement.layout.prefersLeader(group, host))
+                .thenComparingInt(placement.layout::leads))
+        .toList();
   }
 
   private record Move(int shard, long to, long from) {}
@@ -118,14 +142,42 @@ public final class Placement {
     return after.build();
   }
 
+  /// Replicas that are down go first, so a removal never costs a shard its majority.
+  private Optional<Move> surplus() {
+    if (Levels.of(state) < Levels.PLACEMENT) {
+      return Optional.empty();
+    }
+    for (ShardRecord shard : layout.changeable()) {
+      if (shard.getReplicasCount() > replication(shard.getReplicasCount())) {
+        List<Long> hosts = Layout.hosts(shard);
+        long from =
+            Collections.max(
+                hosts,
+                Comparator.comparing((Long host) -> !layout.isUp(host))
+                    .thenComparing(host -> mustLeave(shard, host))
+                    .thenComparingLong(
+                        host -> layout.score(shard.getGroup(), Layout.without(hosts, host)))
+                    .thenComparing(host -> !layout.targets().contains(host))
+                    .thenComparing(host -> host != Layout.leader(shard))
+                    .thenComparingInt(layout::load));
+        return Optional.of(new Move(shard.getId(), 0, from));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean mustLeave(ShardRecord shard, long host) {
+    return layout.leaving(host) || !layout.allows(shard.getGroup(), host);
+  }
+
   private Optional<Move> repair() {
     for (ShardRecord shard : layout.changeable()) {
       List<Long> hosts = Layout.hosts(shard);
       for (long host : hosts) {
-        if (layout.leaving(host)) {
+        if (mustLeave(shard, host)) {
           Optional<Move> away =
               layout
-                  .place(Layout.without(hosts, host))
+                  .place(shard.getGroup(), Layout.without(hosts, host))
                   .filter(Predicate.not(hosts::contains))
                   .map(to -> new Move(shard.getId(), to, host));
           if (away.isPresent()) {
@@ -134,18 +186,16 @@ public final class Placement {
         }
       }
     }
-    return missing();
+    return Optional.empty();
   }
 
   private Optional<Move> missing() {
-    int targets = layout.targets().size();
     for (ShardRecord shard : layout.changeable()) {
       List<Long> hosts = Layout.hosts(shard);
       int wanted = replication(hosts.size());
-      // An even number would need as many for a majority as the next odd one.
-      int possible = Math.min(wanted, targets % 2 == 0 ? targets - 1 : targets);
+      int possible = Math.min(wanted, Placements.oddFloor(layout.targets(shard.getGroup()).size()));
       if (hosts.size() < possible) {
-        Optional<Long> to = layout.place(hosts);
+        Optional<Long> to = layout.place(shard.getGroup(), hosts);
         if (to.isPresent()) {
           return Optional.of(new Move(shard.getId(), to.get(), 0));
         }
@@ -159,25 +209,38 @@ public final class Placement {
     return set.isEmpty() ? present : Integer.parseInt(set);
   }
 
+  private Optional<Move> intoLeaderZone() {
+    return layout.whole().stream()
+        .filter(shard -> shard.getGroup() != PlacementGroups.UNPINNED)
+        .filter(shard -> !layout.hasLeaderZone(shard.getGroup(), Layout.hosts(shard)))
+        .flatMap(shard ->
+            improvement(shard)
+                .filter(move -> layout.prefersLeader(shard.getGroup(), move.to()))
+                .stream())
+        .findFirst();
+  }
+
   /// A replica that shares a zone with another moves to a zone that has none.
   private Optional<Move> spread() {
-    for (ShardRecord shard : layout.poorlySpread()) {
-      List<Long> hosts = Layout.hosts(shard);
-      long now = layout.spread(hosts);
+    return layout.poorlySpread().stream().flatMap(shard -> improvement(shard).stream()).findFirst();
+  }
 
-      for (long host : hosts) {
-        List<Long> others = Layout.without(hosts, host);
-        Optional<Long> better =
-            layout
-                .place(others)
-                .filter(Predicate.not(hosts::contains))
-                .filter(to -> layout.spread(Layout.with(others, to)) > now);
-        if (better.isPresent()) {
-          return better.map(to -> new Move(shard.getId(), to, host));
-        }
+  /// Returns the move that raises a shard's score most.
+  private Optional<Move> improvement(ShardRecord shard) {
+    int group = shard.getGroup();
+    List<Long> hosts = Layout.hosts(shard);
+    long best = layout.score(group, hosts);
+    Optional<Move> move = Optional.empty();
+    for (long host : hosts) {
+      List<Long> others = Layout.without(hosts, host);
+      long to = layout.place(group, others).orElse(host);
+      long score = layout.score(group, Layout.with(others, to));
+      if (score > best) {
+        best = score;
+        move = Optional.of(new Move(shard.getId(), to, host));
       }
     }
-    return Optional.empty();
+    return move;
   }
 
   /// A replica moves from the node that has most to the one that has least.
@@ -205,7 +268,9 @@ public final class Placement {
         .filter(shard -> {
           List<Long> hosts = Layout.hosts(shard);
           List<Long> after = Layout.with(Layout.without(hosts, from), to);
-          return !hosts.contains(to) && layout.spread(after) >= layout.spread(hosts);
+          return !hosts.contains(to)
+              && layout.allows(shard.getGroup(), to)
+              && layout.score(shard.getGroup(), after) >= layout.score(shard.getGroup(), hosts);
         })
         .min(
             Comparator.<ShardRecord>comparingInt(shard -> disturbance(shard, from, to))

@@ -9,8 +9,10 @@ import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest.Step;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.Placements;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// | the shard's record | what is done | then |
 /// |---|---|---|
 /// | move to B, B not among the replicas | B opens an empty replica; learner; voter when it has caught up | B is listed |
-/// | same, and B is lost or leaves | B is taken out of the group | the move is gone |
+/// | same, and B is lost, leaves or lacks the rule's labels | B is taken out of the group | the move is gone |
 /// | move from A, B listed (or none to gain) | A hands leadership over, and is taken out of the group | A is not listed, the move is gone |
 ///
 /// A node deletes what it holds when it is neither listed nor about to gain. The group's own
@@ -133,9 +135,13 @@ public final class Placer {
 
   private boolean givenUp(ClusterState state, ShardRecord shard, Set<Long> lost) {
     long gaining = shard.getMove().getTo();
+    PlacementRule rule = Placements.rule(state, shard.getGroup());
     boolean leaves =
         state.getNodesList().stream()
-            .anyMatch(node -> node.getId() == gaining && node.getDecommissioning());
+            .anyMatch(node ->
+                node.getId() == gaining
+                    && (node.getDecommissioning()
+                        || !Placements.allows(rule, node.getLabelsMap())));
     return leaves
         || lost.contains(gaining)
         || downFor(Placement.patience(state, shard).toNanos()).contains(gaining);
@@ -180,11 +186,19 @@ public final class Placer {
     }
   }
 
+  private boolean keepsMajority(ShardRecord shard) {
+    List<Long> rest = Layout.hosts(shard);
+    return 2 * rest.stream().filter(Layout.ofNodes(records.current())::isUp).count() > rest.size();
+  }
+
   private void lose(ShardRecord shard, boolean listed) {
     ShardId id = new ShardId(shard.getId());
     ReplicaMove move = shard.getMove();
     if (id.equals(ShardId.SYSTEM) && !GrantorRecords.settled(records.current())) {
       return; // the node may be stopped once it holds nothing, so it must not be a grantor by then
+    }
+    if (move.getTo() == 0 && !keepsMajority(shard)) {
+      return; // a node has gone down since the removal was planned
     }
     if (!listed || steps.done(id, new NodeId(move.getFrom()), Step.REMOVE, true)) {
       records.change(state -> MoveRecords.ended(state, shard.getId(), move));

@@ -14,7 +14,7 @@ public final class SplitPlacement {
 
   /// Returns the state in which `node` is to lead the child, by a replica move if need be. Returns
   /// the same state if a half is moving, if `node` leads the parent, or if the move would cost a
-  /// failure domain.
+  /// failure domain or go against a placement rule.
   public static ClusterState separated(ClusterState state, int parent, int child, long node) {
     Layout layout = new Layout(state, Set.of());
     List<ShardRecord> halves =
@@ -24,7 +24,8 @@ public final class SplitPlacement {
             .toList();
     if (halves.size() < 2
         || Layout.leader(halves.getFirst()) == node
-        || !layout.targets().contains(node)) {
+        || !layout.targets(halves.getLast().getGroup()).contains(node)
+        || !layout.prefersLeader(halves.getLast().getGroup(), node)) {
       return state;
     }
     ShardRecord shard = halves.getLast();
@@ -33,7 +34,8 @@ public final class SplitPlacement {
       return LeaderPreference.preferring(state, shard, hosts.indexOf(node));
     }
     long from = hosts.getFirst();
-    if (layout.spread(Layout.with(Layout.without(hosts, from), node)) < layout.spread(hosts)) {
+    if (layout.score(shard.getGroup(), Layout.with(Layout.without(hosts, from), node))
+        < layout.score(shard.getGroup(), hosts)) {
       return state;
     }
     return state.toBuilder()

@@ -2,6 +2,8 @@ package io.halcyon.node.rpc;
 
 import io.grpc.stub.StreamObserver;
 import io.halcyon.proto.v1.AdminGrpc;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.CompareReplicasRequest;
@@ -46,6 +48,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     /// Begins to move tokens between shards.
     ChangeRingResponse changeRing(ChangeRingRequest request);
+
+    /// Changes a placement rule or the replication factor.
+    ChangePlacementResponse changePlacement(ChangePlacementRequest request);
 
     /// Makes the cluster work at the newest level that all its nodes can; returns that.
     int finalizeUpgrade();
@@ -130,6 +135,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void changeRing(ChangeRingRequest request, StreamObserver<ChangeRingResponse> responses) {
     Unary.answer(responses, () -> host.changeRing(request));
+  }
+
+  @Override
+  public void changePlacement(
+      ChangePlacementRequest request, StreamObserver<ChangePlacementResponse> responses) {
+    Unary.answer(responses, () -> host.changePlacement(request));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.node.sharding;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -53,15 +54,24 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
     return new ClusterUsage(List.copyOf(shards), machines);
   }
 
-  /// Returns each shard's share of the tokens. Virtual nodes differ in width.
-  static Map<Integer, Double> shares(Ring ring) {
+  /// Returns each shard's share of its placement group's tokens. Virtual nodes differ in width.
+  static Map<Integer, Double> shares(Ring whole) {
     Map<Integer, Double> shares = new TreeMap<>();
-    for (int i = 0; i < ring.size(); i++) {
-      long width = ring.token((i + 1) % ring.size()) - ring.token(i);
-      double unsigned = width > 0 ? (double) width : (double) width + 0x1p64;
-      shares.merge(ring.shard(i).value(), unsigned / 0x1p64, Double::sum);
+    for (int group : whole.groups()) {
+      Ring ring = whole.ofGroup(group);
+      for (int i = 0; i < ring.size(); i++) {
+        long width = ring.token((i + 1) % ring.size()) - ring.token(i);
+        double unsigned = width > 0 ? (double) width : (double) width + 0x1p64;
+        shares.merge(ring.shard(i).value(), unsigned / 0x1p64, Double::sum);
+      }
     }
     return shares;
+  }
+
+  /// Returns the part that concerns one placement group.
+  ClusterUsage ofGroup(int group) {
+    return new ClusterUsage(
+        Lists.filter(shards, shard -> shard.record().getGroup() == group), machines);
   }
 
   private static Optional<ShardUsage> usage(
@@ -103,7 +113,7 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
         .orElse(0);
   }
 
-  /// Returns a quantity's sum over the whole ring, extrapolated from the shards that reported.
+  /// Returns a quantity's sum over one placement group, extrapolated from the shards that reported.
   double total(ToDoubleFunction<ShardUsage> quantity) {
     return shards.stream().mapToDouble(quantity).sum()
         / shards.stream().mapToDouble(ShardUsage::share).sum();

@@ -5,7 +5,7 @@ import java.util.List;
 
 /// The size and load of a data shard, as its leader reports them.
 ///
-/// @param share of the ring's tokens, from 0 to 1
+/// @param share of its placement group's tokens, from 0 to 1
 /// @param purging whether `bytes` still includes keys that it lost in a split
 /// @param rate key requests per second
 /// @param hottestKeyRate the part of `rate` that is for one key

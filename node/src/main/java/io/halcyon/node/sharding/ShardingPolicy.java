@@ -1,10 +1,12 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
+import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,32 +55,36 @@ final class ShardingPolicy {
 
   /// Takes one observation. A reason counts as lasting if every observation has shown it.
   Plan step(ClusterState state, ClusterUsage usage, long nowNanos) {
-    Round round = new Round(state, new ShardingRules(config, state, usage), nowNanos);
-    List<ShardUsage> largestFirst =
-        usage.shards().stream()
-            .sorted(Comparator.comparingDouble(ShardUsage::share).reversed())
-            .toList();
-    largestFirst.forEach(round::considerSplit);
-    round.considerMerge(largestFirst.reversed());
+    Round round = new Round(state, nowNanos);
+    round.consider(usage, PlacementGroups.UNPINNED);
+    Placements.inUse(state).forEach(rule -> round.consider(usage, rule.getGroup()));
     sinceNanos = round.observed;
     return new Plan(round.next, List.copyOf(round.heldBack));
   }
 
   private final class Round {
     private final ClusterState state;
-    private final ShardingRules rules;
     private final long nowNanos;
     private final Map<Condition, Long> observed = new HashMap<>();
     private final List<ShardingDecision> heldBack = new ArrayList<>();
     private @Nullable ShardingDecision next;
 
-    Round(ClusterState state, ShardingRules rules, long nowNanos) {
+    Round(ClusterState state, long nowNanos) {
       this.state = state;
-      this.rules = rules;
       this.nowNanos = nowNanos;
     }
 
-    void considerSplit(ShardUsage shard) {
+    void consider(ClusterUsage usage, int group) {
+      ShardingRules rules = new ShardingRules(config, state, usage, group);
+      List<ShardUsage> largestFirst =
+          usage.ofGroup(group).shards().stream()
+              .sorted(Comparator.comparingDouble(ShardUsage::share).reversed())
+              .toList();
+      largestFirst.forEach(shard -> considerSplit(rules, shard));
+      considerMerge(rules, largestFirst.reversed());
+    }
+
+    private void considerSplit(ShardingRules rules, ShardUsage shard) {
       for (ShardingDecision split : rules.splits(shard)) {
         if (!split.getHeldBack().isEmpty()) {
           heldBack.add(split);
@@ -91,7 +97,7 @@ final class ShardingPolicy {
       }
     }
 
-    void considerMerge(List<ShardUsage> smallestFirst) {
+    private void considerMerge(ShardingRules rules, List<ShardUsage> smallestFirst) {
       List<ShardUsage> cold = smallestFirst.stream().filter(rules::isSmallAndCold).toList();
       List<ShardUsage> longCold =
           cold.stream()
@@ -129,7 +135,7 @@ final class ShardingPolicy {
     }
 
     private Optional<String> splitRefusal(ShardingDecision split) {
-      return ShardingRecords.plannedShards(state) >= SHARDS_MAX
+      return state.getShardsCount() > SHARDS_MAX
           ? Optional.of("the cluster has the maximum of " + SHARDS_MAX + " shards")
           : ShardSplits.refusal(state, new ShardId(split.getShard()));
     }

@@ -2,6 +2,7 @@ package io.halcyon.node.sharding;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.node.placement.SplitPlacement;
@@ -11,6 +12,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingState;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.state.Placements;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,9 +70,13 @@ public final class ShardingRecords {
         .build();
   }
 
-  /// Returns how many data shards there are once the change in progress is over.
+  /// Returns how many unpinned data shards there are once the change in progress is over.
   static int plannedShards(ClusterState state) {
-    return state.getShardsCount() - 1 - (state.getRingChange().getLeaving() == 0 ? 0 : 1);
+    int leaving = state.getRingChange().getLeaving();
+    return (int)
+        Placements.shards(state, PlacementGroups.UNPINNED).stream()
+            .filter(shard -> shard.getId() != ShardId.SYSTEM.value() && shard.getId() != leaving)
+            .count();
   }
 
   static List<NodeRecord> members(ClusterState state) {
@@ -82,9 +88,7 @@ public final class ShardingRecords {
     if (state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED)) {
       return Optional.of("rebalancing is paused");
     }
-    return state.hasSplit() || state.hasRingChange() || state.hasTokenMove()
-        ? Optional.of(IN_PROGRESS)
-        : Optional.empty();
+    return RingPlans.isChanging(state) ? Optional.of(IN_PROGRESS) : Optional.empty();
   }
 
   /// Returns the state in which a split or merge has begun, with its reason.

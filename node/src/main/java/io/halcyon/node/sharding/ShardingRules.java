@@ -1,11 +1,15 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.MachineLoad;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
+import io.halcyon.rpc.state.Placements;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The splits and merges that one observation of the cluster calls for. Pure.
+/// The splits and merges that one observation calls for in one placement group. Pure.
 ///
 /// Two shards that may merge are together far below every threshold of a split: at most 1/8 of the
 /// size, 1/5 of the lowest rate, and one node's fair share of the ring. So a merge never causes a
@@ -38,21 +42,25 @@ final class ShardingRules {
   private final ShardingConfig config;
   private final ClusterState state;
   private final ClusterUsage usage;
+  private final PlacementRule rule;
+  private final List<NodeRecord> members;
   private final double totalBytes;
   private final double totalRate;
   private final List<NodeRecord> activeNodes;
   private final Map<Long, Double> rateByLeader;
 
-  ShardingRules(ShardingConfig config, ClusterState state, ClusterUsage usage) {
+  ShardingRules(ShardingConfig config, ClusterState state, ClusterUsage usage, int group) {
     this.config = config;
     this.state = state;
     this.usage = usage;
-    this.totalBytes = usage.total(shard -> (double) shard.bytes());
-    this.totalRate = usage.total(ShardUsage::rate);
+    this.rule = Placements.rule(state, group);
+    this.members =
+        Lists.filter(
+            ShardingRecords.members(state), node -> Placements.allows(rule, node.getLabelsMap()));
+    this.totalBytes = usage.ofGroup(group).total(shard -> (double) shard.bytes());
+    this.totalRate = usage.ofGroup(group).total(ShardUsage::rate);
     this.activeNodes =
-        ShardingRecords.members(state).stream()
-            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
-            .toList();
+        members.stream().filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE).toList();
     this.rateByLeader =
         usage.shards().stream()
             .collect(Collectors.toMap(ShardUsage::leader, ShardUsage::rate, Double::sum));
@@ -107,7 +115,12 @@ final class ShardingRules {
     String setting = state.getSettingsOrDefault(ClusterSettings.REPLICATION, "");
     int replication =
         setting.isEmpty() ? shard.record().getReplicasCount() : Integer.parseInt(setting);
-    return nodes > replication && nodes > state.getSharding().getChosenForNodes();
+    return nodes > replication && (isPinned() || nodes > state.getSharding().getChosenForNodes());
+  }
+
+  /// An operator's choice of the shard count applies to unpinned data only.
+  private boolean isPinned() {
+    return rule.getGroup() != PlacementGroups.UNPINNED;
   }
 
   private Optional<ShardingDecision.Builder> byLoad(ShardUsage shard) {
@@ -149,6 +162,7 @@ final class ShardingRules {
   private Optional<Long> nodeWithSpareCpu(MachineLoad busy) {
     return activeNodes.stream()
         .filter(node -> !node.getDraining() && node.getSlow().isEmpty())
+        .filter(node -> Placements.prefersLeader(rule, node))
         .map(NodeRecord::getId)
         .filter(node -> {
           MachineLoad machine = usage.machines().get(node);
@@ -177,8 +191,8 @@ final class ShardingRules {
                 source.rate() + target.rate()));
     int minimum = state.getSharding().getShardsMin();
     // Nodes that are down count here, or their return would undo the merge.
-    int nodes = ShardingRecords.members(state).size();
-    if (ShardingRecords.plannedShards(state) <= minimum) {
+    int nodes = members.size();
+    if (!isPinned() && ShardingRecords.plannedShards(state) <= minimum) {
       merge.setHeldBack("an operator chose " + minimum + " shards");
     } else if (spreadsOver(nodes, target) && (source.share() + target.share()) * nodes > 1.001) {
       merge.setHeldBack("both are needed to spread the data over " + nodes + " nodes");

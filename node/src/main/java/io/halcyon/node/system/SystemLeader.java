@@ -7,6 +7,7 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.LivenessConfig;
+import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
@@ -224,6 +225,10 @@ public final class SystemLeader {
     // From its registration on all answers wait for a member's clock (C2), and a node can tell that
     // only when it has an id.
     boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
+    if (Levels.of(before) >= Levels.PLACEMENT) {
+      LabelChanges.check(before, id, request.getLabelsMap());
+      known = known.toBuilder().clearLabels().build();
+    }
     NodeRecord.Builder node =
         known.toBuilder()
             .setId(id)

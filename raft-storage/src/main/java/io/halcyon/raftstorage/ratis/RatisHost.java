@@ -353,6 +353,12 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
+  /// Deletes the log that {@link #remove} has kept of a shard, if any.
+  public void deleteRemovedLog(ShardId shard) throws IOException {
+    StoreHome.deleteTree(
+        setup.directory().resolve("removed").resolve(names.group(shard).getUuid().toString()));
+  }
+
   void close(ShardId shard, RatisLog log) {
     if (logs.remove(shard, log)) {
       log.machine().closing();

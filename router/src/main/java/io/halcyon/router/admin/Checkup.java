@@ -7,12 +7,14 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Finding.Severity;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +85,7 @@ public final class Checkup {
     clocks.forEach(this::clock);
     state.getNodesList().forEach(this::node);
     state.getShardsList().forEach(this::shard);
+    Placements.inUse(state).forEach(this::rule);
     problems();
     replicas.forEach(this::recentDamage);
     state.getHoldsList().forEach(this::hold);
@@ -198,6 +201,17 @@ public final class Checkup {
                   "%,d entries behind".formatted(leader.getCommitIndex() - r.getAppliedIndex()),
                   "wait for it to catch up; if it does not, its disk or CPU is too slow"));
     }
+  }
+
+  /// The rule is not named: the console shows findings without a login.
+  private void rule(PlacementRule rule) {
+    Placements.problem(state, rule)
+        .ifPresent(problem ->
+            add(
+                Severity.WARNING,
+                "placement group " + rule.getGroup(),
+                "its rule is not met: " + problem,
+                "halcyon admin placement shows the rule; start or add nodes with its labels, or change it"));
   }
 
   private void intents(String shard, ReplicaStatus leader) {

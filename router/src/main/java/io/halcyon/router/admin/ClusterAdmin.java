@@ -6,6 +6,8 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -174,6 +176,10 @@ public final class ClusterAdmin {
     ChangeRingRequest once =
         request.getId() == 0 ? request.toBuilder().setId(Randomness.identity()).build() : request;
     return atSystemLeader(timeout, (node, left) -> node.changeRing(once, left));
+  }
+
+  public ChangePlacementResponse changePlacement(ChangePlacementRequest request, Duration timeout) {
+    return atSystemLeader(timeout, (node, left) -> node.changePlacement(request, left));
   }
 
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {

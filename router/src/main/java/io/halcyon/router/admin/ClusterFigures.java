@@ -1,6 +1,7 @@
 package io.halcyon.router.admin;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
@@ -19,7 +20,7 @@ public final class ClusterFigures {
   private ClusterFigures() {}
 
   /// Returns how many replicas a shard should have; 0 if the state does not say.
-  static int replicasWanted(ClusterState state) {
+  public static int replicasWanted(ClusterState state) {
     return Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
   }
 
@@ -52,7 +53,7 @@ public final class ClusterFigures {
         .orElse(null);
   }
 
-  /// Returns which part of all tokens each shard owns, from 0 to 1.
+  /// Returns which part of its placement group's tokens each shard owns, from 0 to 1.
   public static Map<Integer, Double> shares(RingRecord ring) {
     Map<Integer, Double> shares = new HashMap<>();
     for (int i = 0; i < ring.getTokensCount(); i++) {
@@ -61,11 +62,12 @@ public final class ClusterFigures {
     return shares;
   }
 
-  /// Returns which part of all tokens an entry of the ring has.
+  /// Returns which part of its placement group's tokens an entry of the ring has.
   public static double width(RingRecord ring, int entry) {
-    int count = ring.getTokensCount();
-    // The difference wraps around at the end of the ring, as tokens do.
-    return count == 1 ? 1 : part(ring.getTokens((entry + 1) % count) - ring.getTokens(entry));
+    long next = ring.getTokens((entry + 1) % ring.getTokensCount());
+    // Every group begins at hash 0, so the difference wraps around at its end.
+    long width = PlacementGroups.hash(next) - PlacementGroups.hash(ring.getTokens(entry));
+    return width == 0 ? 1 : part(width);
   }
 
   /// Returns which part of all tokens lies below one.

@@ -1,6 +1,8 @@
 package io.halcyon.router.admin;
 
 import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -41,6 +43,8 @@ public interface NodeAdmin {
   SetRebalanceResponse rebalance(SetRebalanceRequest request, Duration timeout);
 
   ChangeRingResponse changeRing(ChangeRingRequest request, Duration timeout);
+
+  ChangePlacementResponse changePlacement(ChangePlacementRequest request, Duration timeout);
 
   FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout);
 

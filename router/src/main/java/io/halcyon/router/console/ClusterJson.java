@@ -2,6 +2,7 @@ package io.halcyon.router.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
@@ -190,6 +191,9 @@ final class ClusterJson {
     RingChange change = state.getRingChange();
     json.writeArrayFieldStart("ring");
     for (int i = 0; i < ring.getTokensCount(); i++) {
+      if (PlacementGroups.ofToken(ring.getTokens(i)) != PlacementGroups.UNPINNED) {
+        break; // pinned tokens are too few to draw
+      }
       double from = ClusterFigures.part(ring.getTokens(i));
       json.writeStartArray();
       json.writeNumber(from);

@@ -3,8 +3,11 @@ package io.halcyon.router.rpc;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AdminGrpc;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.CompareReplicasRequest;
@@ -83,6 +86,18 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void changeRing(ChangeRingRequest request, StreamObserver<ChangeRingResponse> observer) {
     answer(observer, () -> admin.changeRing(request, timeout()));
+  }
+
+  @Override
+  public void changePlacement(
+      ChangePlacementRequest request, StreamObserver<ChangePlacementResponse> observer) {
+    if (request.hasDropGroup()) {
+      // Only the catalog knows whether a table still uses the group.
+      observer.onError(
+          Failures.exception(new Failure.Invalid("use DROP TABLESPACE to drop a placement rule")));
+      return;
+    }
+    answer(observer, () -> admin.changePlacement(request, timeout()));
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.NodeHistoryGrpc;
 import io.halcyon.proto.v1.AdminGrpc;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -73,6 +75,11 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
   @Override
   public ChangeRingResponse changeRing(ChangeRingRequest request, Duration timeout) {
     return call(timeout, stub -> stub.changeRing(request));
+  }
+
+  @Override
+  public ChangePlacementResponse changePlacement(ChangePlacementRequest request, Duration timeout) {
+    return call(timeout, stub -> stub.changePlacement(request));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.cli.admin.rpc;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AdminGrpc;
+import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.CompareReplicasRequest;
@@ -83,6 +84,14 @@ public final class AdminConnection implements AutoCloseable {
   /// Begins to move tokens between shards.
   public ChangeRingResponse changeRing(ChangeRingRequest request) {
     return call(stub -> stub.changeRing(request));
+  }
+
+  /// Sets the replication factor.
+  ///
+  /// @return a version of the cluster state that has it
+  public long setReplication(int factor) {
+    var request = ChangePlacementRequest.newBuilder().setReplication(factor).build();
+    return call(stub -> stub.changePlacement(request)).getStateVersion();
   }
 
   /// Ends an upgrade.

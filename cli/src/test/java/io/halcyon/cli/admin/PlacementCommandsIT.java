@@ -1,0 +1,180 @@
+package io.halcyon.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.cli.Run;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.router.admin.PlacementRules;
+import io.halcyon.rpc.state.Placements;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Placement rules and the replication factor on five nodes, of which three are in one region. A
+/// stalled node counts as down, so commands that count active nodes are awaited.
+class PlacementCommandsIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final String SETTINGS =
+      "node: {replica: {gc-window: 15s}, placement: {lost-after: 0s}}";
+
+  @SuppressWarnings("NullAway.Init")
+  private static EmbeddedCluster cluster;
+
+  private final HalcyonClient client = cluster.client().withTimeout(PATIENCE);
+  private long count;
+
+  @BeforeAll
+  static void start() throws IOException {
+    Iterator<String> zones = List.of("eu-1", "eu-2", "eu-3", "us-1", "ap-1").iterator();
+    cluster =
+        Halcyon.cluster(5)
+            .shards(1)
+            .readyWithin(PATIENCE)
+            .nodeSettings(config -> {
+              String zone = zones.next();
+              return ConfigLoader.of("node", config)
+                  .file("test", SETTINGS)
+                  .load()
+                  .value()
+                  .withLabels(Map.of("region", zone.substring(0, 2), "zone", zone));
+            })
+            .start();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void theReplicationFactorGoesUpAndDownUnderWrites() {
+    assertThat(admin("replication", "7").err()).contains("needs as many active nodes");
+
+    for (int factor : List.of(5, 1, 3)) {
+      await(
+          "the command",
+          () -> admin("replication", Integer.toString(factor), "--wait=0s").code() == 0);
+      await(
+          "factor " + factor,
+          () -> {
+            assertThat(client.increment("count", 1).value()).isEqualTo(++count);
+            return state().getGrantors().getCurrentCount() == factor
+                && state().getShardsList().stream()
+                    .allMatch(shard ->
+                        !shard.hasMove()
+                            && shard.getReplicasCount() == factor
+                            && holders(shard.getId()).size() == factor);
+          });
+    }
+
+    assertThat(admin("replication", "3").out())
+        .isEqualToIgnoringNewLines("the replication factor is 3");
+  }
+
+  @Test
+  void aGroupStaysInItsRegionAndItsLossStopsNothingElse() throws Exception {
+    PlacementRules rules = new PlacementRules(cluster.admin(), cluster.router().view());
+    await(
+        "a rule",
+        () -> {
+          try {
+            return rules.define("europe", 0, Map.of("region", "eu"), "eu-2") == 1;
+          } catch (HalcyonException e) {
+            assertThat(e).hasMessageContaining("active node");
+            return false;
+          }
+        });
+    client.sql().update("CREATE TABLE free AS SELECT generate_series(1, 100) AS id");
+    await("a split", () -> admin("shard", "split", "s2").code() == 0);
+    long preferred = cluster.node(2).running().orElseThrow().id().orElseThrow().value();
+    await(
+        "leaders in the zone",
+        () ->
+            cluster.admin().cluster().getReplicasList().stream()
+                    .filter(
+                        replica -> replica.getShard() > 1 && replica.getLeaderNode() == preferred)
+                    .count()
+                == 6);
+    assertThat(holders(3)).containsExactly(1, 2, 3).isEqualTo(holders(2));
+    assertThat(admin("cluster").out()).contains("region=eu,zone=eu-2", "europe");
+    assertThat(admin("node", "decommission", "n" + preferred).err()).contains("add a node first");
+    await(
+        "unpinned shards in all regions",
+        () ->
+            Placements.shards(state(), 0).stream()
+                .allMatch(shard ->
+                    !shard.hasMove()
+                        && holders(shard.getId()).size() == 3
+                        && holders(shard.getId()).containsAll(List.of(4, 5))));
+
+    List<EmbeddedNode> region = cluster.nodes().subList(0, 3);
+    region.forEach(EmbeddedNode::kill);
+
+    await("a report", () -> admin("placement").out().contains("(0 of 3)"));
+    assertThat(admin("placement").code()).isOne();
+    assertThat(Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out())
+        .contains("placement group 1");
+    client.sql().update("CREATE INDEX ON free (id)");
+    assertThat(client.sql().query("SELECT count(*) FROM free").getFirst().getLong(0))
+        .isEqualTo(100);
+
+    EmbeddedNode relabelled = cluster.node(1);
+    relabelled.start(relabelled.config().withLabels(Map.of("region", "us")));
+    assertThat(relabelled.running().orElseThrow().whenClosed())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("must include region=eu");
+
+    rules.drop(1);
+    for (EmbeddedNode node : region) {
+      node.start();
+    }
+    await(
+        "the shards' deletion",
+        () -> state().getShardsCount() == 2 && holders(2).isEmpty() && holders(3).isEmpty());
+    assertThat(admin("placement").out()).contains("no placement rules");
+  }
+
+  private static ClusterState state() {
+    return cluster.router().view().current().state();
+  }
+
+  /// Returns the numbers of the nodes that have a shard's store on disk.
+  private static List<Integer> holders(int shard) {
+    return cluster.nodes().stream()
+        .filter(node -> Files.exists(node.config().data().resolve("stores").resolve("s" + shard)))
+        .map(EmbeddedNode::number)
+        .toList();
+  }
+
+  private static Run admin(String... words) {
+    List<String> line = new ArrayList<>(List.of("admin"));
+    line.addAll(List.of(words));
+    line.add("--router=" + cluster.routerAddress());
+    return Run.halcyon(line);
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+  }
+}

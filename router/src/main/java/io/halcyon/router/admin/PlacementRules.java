@@ -1,0 +1,106 @@
+package io.halcyon.router.admin;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.v1.ChangePlacementRequest;
+import io.halcyon.proto.v1.ChangePlacementResponse;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.PlacementRule;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.state.Placements;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/// Defines and drops the placement rules behind SQL's tablespaces.
+///
+/// Thread-safe; blocks. Calls throw `HalcyonException`: with `Invalid` if they are refused, and
+/// otherwise they may be repeated.
+public final class PlacementRules {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /// @param leaderZone empty for no preference
+  /// @param problem empty if the rule is met
+  public record Rule(
+      int group, String name, Map<String, String> labels, String leaderZone, String problem) {}
+
+  private final ClusterAdmin admin;
+  private final ClusterView view;
+
+  public PlacementRules(ClusterAdmin admin, ClusterView view) {
+    this.admin = admin;
+    this.view = view;
+  }
+
+  /// Refuses a rule that is malformed, or that the nodes cannot meet at present; changes nothing.
+  public void check(Map<String, String> labels, String leaderZone) {
+    PlacementRule rule =
+        PlacementRule.newBuilder().putAllLabels(labels).setLeaderZone(leaderZone).build();
+    Placements.validate(rule);
+    Placements.requireNodes(view.current().state(), rule);
+  }
+
+  /// Creates or changes the rule of a name, and returns its group once this router can route to it.
+  /// After a change of labels it waits up to a minute for the replicas to move; {@link #list}
+  /// reports those that remain.
+  ///
+  /// @param group 0 for any
+  public int define(String name, int group, Map<String, String> labels, String leaderZone) {
+    var rule =
+        PlacementRule.newBuilder()
+            .setName(name)
+            .setGroup(group)
+            .putAllLabels(labels)
+            .setLeaderZone(leaderZone);
+    int defined = change(ChangePlacementRequest.newBuilder().setDefine(rule).build());
+    var _ = await(state -> Placements.isContained(state, Placements.rule(state, defined)));
+    return defined;
+  }
+
+  /// Drops a rule. Its shards are deleted later with all their data, so nothing may use the group.
+  public void drop(int group) {
+    change(ChangePlacementRequest.newBuilder().setDropGroup(group).build());
+  }
+
+  /// Returns the rules that are not dropped, as this router knows them.
+  public List<Rule> list() {
+    ClusterState state = view.current().state();
+    return Lists.map(
+        Placements.inUse(state),
+        rule ->
+            new Rule(
+                rule.getGroup(),
+                rule.getName(),
+                rule.getLabelsMap(),
+                rule.getLeaderZone(),
+                Placements.problem(state, rule).orElse("")));
+  }
+
+  private int change(ChangePlacementRequest request) {
+    ChangePlacementResponse changed = admin.changePlacement(request, TIMEOUT);
+    if (!await(
+        state ->
+            state.getVersion() >= changed.getStateVersion()
+                && Placements.rule(state, changed.getGroup()).getPhase()
+                    != PlacementRule.Phase.CREATING)) {
+      throw new HalcyonException(
+          new Failure.Unavailable(
+              "the placement rule is recorded but not in effect yet; see halcyon doctor"));
+    }
+    return changed.getGroup();
+  }
+
+  private boolean await(Predicate<ClusterState> condition) {
+    for (long polls = TIMEOUT.dividedBy(POLL); !condition.test(view.current().state()); polls--) {
+      if (polls == 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    return true;
+  }
+}
