@@ -139,6 +139,11 @@ public sealed interface Fault {
   /// Adds a data shard, or ends the one added last, by command; a node is killed meanwhile.
   record Reshard(ServerId killed, Duration after, Duration down) implements Fault {}
 
+  /// Changes the replication factor and then restores it; a node is killed during each change.
+  ///
+  /// @param up whether to raise it first, if the cluster has the nodes
+  record Replication(boolean up, ServerId killed, Duration after, Duration down) implements Fault {}
+
   /// Splits a data shard, and kills nodes once the split has begun.
   ///
   /// @param choice which shard: a number of any size
@@ -257,6 +262,9 @@ public sealed interface Fault {
       case Backup _ -> "backup";
       case Reshard f ->
           "add or end a shard, kill -9 %s after %s".formatted(f.killed(), seconds(f.after()));
+      case Replication f ->
+          "change and restore the replication factor, kill -9 %s after %s"
+              .formatted(f.killed(), seconds(f.after()));
       case Split f ->
           "split, kill -9 of a %s after %d ms"
               .formatted(

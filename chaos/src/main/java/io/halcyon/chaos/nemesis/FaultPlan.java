@@ -194,6 +194,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case BACKUP -> new Fault.Backup();
       case RESHARD -> new Fault.Reshard(any(nodes), cut(), down());
       case SPLIT -> split();
+      case REPLICATION -> new Fault.Replication(random.nextBoolean(), any(nodes), down(), down());
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
       case MAJORITY -> new Fault.Cut(majority(), cut());
       case SHATTER ->

@@ -110,6 +110,8 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
       case Fault.KillAll _, Fault.LateEntry _, Fault.Reshard _ -> all;
       // Its victims are chosen only once the split has begun.
       case Fault.Split _ -> all;
+      // Any shard may lose its leader, or be left with one replica on the killed node.
+      case Fault.Replication _ -> all;
       case Fault.Cut _, Fault.Flap _, Fault.Transfer _, Fault.Backup _ -> List.of();
       case Fault.KillLeader _, Fault.CutLeader _, Fault.CutAhead _, Fault.Silence _ ->
           throw new IllegalArgumentException("not aimed: " + fault);

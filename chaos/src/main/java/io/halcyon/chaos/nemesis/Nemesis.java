@@ -256,6 +256,7 @@ public final class Nemesis {
         finished(change);
       }
       case Fault.Split split -> split(split);
+      case Fault.Replication change -> changeReplication(change);
       case Fault.Roll roll -> {
         for (ServerId server : roll.servers()) {
           kill(List.of(server), roll.down());
@@ -309,6 +310,18 @@ public final class Nemesis {
         splitKills.kill(views, begun.get(), split);
       }
       finished(command);
+    }
+  }
+
+  private void changeReplication(Fault.Replication change) throws InterruptedException {
+    for (boolean restore : List.of(false, true)) {
+      cluster.awaitReady(patience);
+      int factor =
+          restore ? operator.restoreReplication() : operator.changeReplication(change.up());
+      elapse(change.after());
+      kill(List.of(change.killed()), change.down());
+      cluster.awaitReady(patience);
+      operator.awaitReplication(factor);
     }
   }
 

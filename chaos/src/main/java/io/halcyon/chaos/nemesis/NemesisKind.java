@@ -55,6 +55,11 @@ public enum NemesisKind {
   RESHARD(
       "reshard", "operation", 3, "a shard is added, or ended again, and a node killed meanwhile"),
   SPLIT("split", "operation", 3, "a shard is split, and nodes are killed during the split"),
+  REPLICATION(
+      "replication",
+      "operation",
+      3,
+      "the replication factor changes and is restored, and a node is killed meanwhile"),
   ISOLATE("isolate", "partition", 2, "one node is cut off from all other servers, routers too"),
   MAJORITY(
       "majority", "partition", 3, "nodes and routers are split into a majority and a minority"),

@@ -23,6 +23,7 @@ final class Operator {
 
   private static final Pattern SHARD = Pattern.compile("\\{\"shard\":\"(s[1-9]\\d*)\"");
 
+  private static final int REPLICATION = 3;
   private static final int TRANSFER_TRIES = 5;
   private static final Duration TRANSFER_PAUSE = Duration.ofSeconds(1);
 
@@ -125,6 +126,50 @@ final class Operator {
             .filter(shard -> !before.contains(shard))
             .findAny()
             .orElseThrow(() -> new IllegalStateException("the split created no shard"));
+  }
+
+  /// Begins to raise the replication factor if that is wanted and accepted, or else to lower it.
+  ///
+  /// @return the new factor
+  int changeReplication(boolean up) {
+    if (up && beginReplication(REPLICATION + 2)) {
+      return REPLICATION + 2;
+    }
+    return insistOnReplication(REPLICATION - 2);
+  }
+
+  /// Begins to restore the usual replication factor, and returns it.
+  int restoreReplication() {
+    return insistOnReplication(REPLICATION);
+  }
+
+  /// An increase is refused while a stalled node counts as down.
+  private int insistOnReplication(int factor) {
+    for (int tries = 1; !beginReplication(factor); tries++) {
+      if (tries == TRANSFER_TRIES) {
+        throw new IllegalStateException(
+            "too few active nodes for a replication factor of " + factor);
+      }
+      LockSupport.parkNanos(TRANSFER_PAUSE.toNanos());
+    }
+    return factor;
+  }
+
+  /// Returns false if the cluster or a placement rule has too few active nodes.
+  private boolean beginReplication(int factor) {
+    try {
+      cluster.operate("admin", "replication", Integer.toString(factor), "--wait=0s");
+      return true;
+    } catch (IllegalStateException e) {
+      if (String.valueOf(e.getMessage()).contains("active node")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  void awaitReplication(int factor) {
+    cluster.operate("admin", "replication", Integer.toString(factor), wait);
   }
 
   private Set<String> shards() {
