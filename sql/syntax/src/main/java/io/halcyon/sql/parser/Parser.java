@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.Normalizer;
 import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenList;
 import java.util.ArrayList;
@@ -49,12 +50,14 @@ public final class Parser {
         break;
       }
       Position start = cursor.position();
+      int first = cursor.index();
       Statement statement = grammar.statements.statement();
       if (!cursor.atEnd()) {
         throw cursor.unexpected();
       }
       int end = cursor.tokens().end(cursor.index() - 1);
-      parts.add(new Script.Part(statement, start.offset(), end));
+      long fingerprint = Normalizer.fingerprint(cursor.tokens(), first, cursor.index());
+      parts.add(new Script.Part(statement, start.offset(), end, fingerprint));
     }
     return new Script(List.copyOf(parts), cursor.tokens().notices());
   }

@@ -10,7 +10,8 @@ public record Script(List<Part> parts, List<Notice> notices) {
   ///
   /// @param start offset of its first character
   /// @param end offset behind its last
-  public record Part(Statement statement, int start, int end) {}
+  /// @param fingerprint see {@link io.halcyon.sql.lexer.Normalizer#fingerprint}
+  public record Part(Statement statement, int start, int end, long fingerprint) {}
 
   /// Returns the statements alone.
   public List<Statement> statements() {
