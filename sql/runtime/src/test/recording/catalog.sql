@@ -42,7 +42,7 @@ select p.oid, proname, prokind, provariadic, proisstrict::int, proretset::int, p
 select c.oid, n.nspname, c.relname, c.relkind,
        string_agg(a.attname || ' ' || case
            when b.typname = 'anyarray' then '_text'
-           when b.typname in ('xid', 'pg_lsn', 'pg_ndistinct', 'pg_dependencies', 'pg_mcv_list') then 'text'
+           when b.typname in ('xid', 'pg_ndistinct', 'pg_dependencies', 'pg_mcv_list') then 'text'
            else b.typname end, ',' order by a.attnum),
        c.reltype, (select typarray from pg_type where oid = c.reltype), c.relisshared::int
   from pg_class c
@@ -52,8 +52,7 @@ select c.oid, n.nspname, c.relname, c.relkind,
   join pg_type b on b.oid = case when t.typtype = 'd' then t.typbasetype else t.oid end
  where c.relkind in ('r', 'v')
    and n.nspname in ('pg_catalog', 'information_schema')
-   and (c.relname !~ '^pg_stat(io)?_'
-     or c.relname ~ '^pg_stat(_(all|user)_(tables|indexes)|io_all_tables|_replication|_subscription|_wal_receiver)')
+   and c.relname !~ '^pg_stat_(activity|xact_|ssl|gssapi|recovery_prefetch|progress_(analyze|copy|create_index))'
  group by c.oid, n.nspname, c.relname, c.relkind
  order by n.nspname, c.relname;
 \o unaccent.tsv

@@ -39,6 +39,7 @@ import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.siblings.ClusterSessions;
+import io.halcyon.router.siblings.ClusterStatistics;
 import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.siblings.OwnAnswers;
 import io.halcyon.router.siblings.Siblings;
@@ -63,6 +64,7 @@ import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.tls.Tls;
@@ -235,8 +237,8 @@ public final class Router implements AutoCloseable {
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
     OpenSessions open = new OpenSessions(clock, timeouts, room, statements, this::shownAddress);
     TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress);
-    OwnAnswers own = new OwnAnswers(open, desk);
     Siblings others = cluster.siblings(this::name);
+    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others));
     SqlServices services =
         new SqlServices(
             engine,
@@ -439,6 +441,18 @@ public final class Router implements AutoCloseable {
             sql.catalogLease(),
             sql.jobLease());
     return new StoredEngine(storage, bounds, clock, notifications);
+  }
+
+  private ClusterStatistics statistics(SqlEngine engine, Siblings others) {
+    if (!config.sql().statistics()) {
+      engine.counters().disable();
+    }
+    ClusterStatistics statistics =
+        new ClusterStatistics(
+            engine.counters(), others, id, () -> Levels.of(view.current().state()));
+    statistics.start();
+    closers.push(statistics::close);
+    return statistics;
   }
 
   private void servePostgres(PostgresServer.Services services) throws IOException {

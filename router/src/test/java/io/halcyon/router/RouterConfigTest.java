@@ -89,6 +89,7 @@ class RouterConfigTest {
             spill-bytes-max: 41
             catalog-lease: 39s
             job-lease: 44s
+            statistics: false
         """;
 
     assertThat(
@@ -136,7 +137,8 @@ class RouterConfigTest {
                     Path.of("/var/tmp/halcyon"),
                     41,
                     Duration.ofSeconds(39),
-                    Duration.ofSeconds(44)),
+                    Duration.ofSeconds(44),
+                    false),
                 new PostgresConfig(
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),

@@ -20,6 +20,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.fragment.FragmentRun;
 import io.halcyon.sql.fragment.LocalEntries;
 import io.halcyon.sql.fragment.MultiRangeFragment;
+import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -172,9 +173,13 @@ final class Fragments {
                   wanted,
                   batch -> run.take(batch) && serving.nowNanos() - begun < SLICE.toNanos(),
                   new AtomicBoolean()));
+      PageCounts counts = run.counts();
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(wanted.tokens != null)
+              .setRowsRead(counts.read())
+              .setRowsMatched(counts.matched())
+              .addAllColocatedRowsRead(counts.colocated())
               .setOutput(UnsafeByteOperations.unsafeWrap(run.finish()));
       byte[] resume = walked.resumeKey();
       if (resume != null) {

@@ -3,6 +3,7 @@ package io.halcyon.router.activity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -135,6 +136,12 @@ public final class OpenSession implements AutoCloseable {
   public static @Nullable Share shareOfThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? null : open.room.share();
+  }
+
+  /// Returns what counts the requests of the calling thread's session; null if nothing does.
+  public static @Nullable FanOut fanOutOfThread() {
+    OpenSession open = OF_THREAD.get();
+    return open == null ? null : open.session.statistics().fanOut();
   }
 
   public RequestRoom room() {

@@ -14,6 +14,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
@@ -23,6 +24,8 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.fragment.PageCounts;
+import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ShardScan;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -65,6 +68,8 @@ public final class RunningScan implements ShardScan {
   private final List<Part> parts = new ArrayList<>();
   private int open;
   private int permits;
+  private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
+  private Consumer<PageCounts> onPage = _ -> {};
 
   /// A page that has come, or the failure that came instead.
   private record Answered(
@@ -144,6 +149,9 @@ public final class RunningScan implements ShardScan {
     Call call = Call.newBuilder().setShardFragment(request).build();
     open++;
     meter.asked(part.shard);
+    if (fanOut != null) {
+      fanOut.sent(part.shard);
+    }
     CompletableFuture<CallResult> answer =
         calls.ask(OpKind.READ_CALL, call, part.shard, part.map.epoch(), share);
     part.asked = answer;
@@ -155,6 +163,11 @@ public final class RunningScan implements ShardScan {
   public byte @Nullable [] next() {
     while (open > 0 || !unasked.isEmpty()) {
       Page page = page();
+      onPage.accept(
+          new PageCounts(
+              page.told.getRowsRead(),
+              page.told.getRowsMatched(),
+              page.told.getColocatedRowsReadList()));
       if (!page.told.getResume().isEmpty()) {
         page.part.start = page.told.getResume();
         unasked.add(page.part);
@@ -179,6 +192,11 @@ public final class RunningScan implements ShardScan {
         .min(ByteString.unsignedLexicographicalComparator())
         .map(ByteString::toByteArray)
         .orElse(null);
+  }
+
+  @Override
+  public void onPage(Consumer<PageCounts> listener) {
+    onPage = listener;
   }
 
   /// Returns the next page that a shard has evaluated; one at least is still to come.

@@ -7,12 +7,14 @@ import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.Cursor;
 import io.halcyon.sql.session.KeptByName;
 import io.halcyon.sql.session.OwnStatements;
+import io.halcyon.sql.session.SessionStatistics;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.UnsentRows;
 import io.halcyon.sql.statement.Prepared;
@@ -62,6 +64,7 @@ final class ExtendedQuery {
       NamedStatement named,
       List<Integer> oids,
       @Nullable Statement statement,
+      @Nullable StatementText text,
       @Nullable Prepared prepared,
       boolean shelved) {
     String sql() {
@@ -79,6 +82,7 @@ final class ExtendedQuery {
     final @Nullable Object[] parameters;
     final int[] formats;
     @Nullable Cursor cursor;
+    SessionStatistics.@Nullable Execution execution;
     // Of what the session itself runs, once that has begun.
     @Nullable UnsentRows unsent;
     boolean over;
@@ -149,8 +153,11 @@ final class ExtendedQuery {
           prepared == null ? session.own().parameters(statement, declared) : prepared.parameters();
     }
     NamedStatement named = new NamedStatement(name, sql, session.statementMicros(), types, false);
+    StatementText counted =
+        statement == null ? null : StatementText.of(sql, script.parts().getFirst());
     Parsed parsed =
-        new Parsed(named, ClientParameters.described(oids, types), statement, prepared, false);
+        new Parsed(
+            named, ClientParameters.described(oids, types), statement, counted, prepared, false);
     // What is made of the unnamed one has the room of its request.
     statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
     if (prepared != null && !name.isEmpty()) {
@@ -322,9 +329,19 @@ final class ExtendedQuery {
       client.emptyQuery();
       return;
     }
+    if (portal.execution == null) {
+      portal.execution = session.statistics().begin(statement, portal.parsed.text());
+    }
+    SessionStatistics.Execution execution = portal.execution;
     try (var _ = open.begin(portal.parsed.sql())) {
+      execution.resume();
       execute(portal, statement, most, !portal.equals(undescribed));
+      execution.pause();
+      if (portal.cursor == null) {
+        execution.finish();
+      }
     } catch (SqlError e) {
+      execution.failed(e);
       Prepared prepared = portal.parsed.prepared();
       if (portal.boundAt >= 0
           && prepared != null
@@ -408,13 +425,15 @@ final class ExtendedQuery {
       Batch batch = cursor.next(most - count);
       if (batch == null) {
         session.tellNotices(client);
-        client.done(cursor.tag());
+        client.done(session.statistics().completed(cursor.tag()));
         close(portal);
         return;
       }
       client.rows(cursor.columns(), batch);
       count += batch.size();
     }
+    // The client may never ask for the rest.
+    var _ = session.statistics().completed(cursor.tag());
     client.plain('s');
   }
 
@@ -437,6 +456,9 @@ final class ExtendedQuery {
   private static void close(@Nullable Portal portal) {
     if (portal != null) {
       portal.over = true;
+      if (portal.execution != null) {
+        portal.execution.finish();
+      }
       if (portal.unsent != null) {
         portal.unsent.close();
       }
@@ -473,7 +495,7 @@ final class ExtendedQuery {
     Parsed unnamed = statements.get("");
     Prepared prepared = unnamed == null ? null : unnamed.prepared();
     if (unnamed != null && prepared != null && unnamed.sql().length() > UNNAMED_CHARS_MAX) {
-      statements.replace("", new Parsed(unnamed.named(), unnamed.oids(), null, null, true));
+      statements.replace("", new Parsed(unnamed.named(), unnamed.oids(), null, null, null, true));
     }
     text = "";
   }

@@ -459,7 +459,7 @@ final class PostgresConnection implements OpenSession.Control {
       client.skipToSync(false);
       if (session.state() == SqlSession.State.IMPLICIT) {
         try (var _ = open.commit()) {
-          session.endImplicit();
+          session.statistics().commit(session::endImplicit);
         }
       }
       if (session.state() == SqlSession.State.IDLE) {

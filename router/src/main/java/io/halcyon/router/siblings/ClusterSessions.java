@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.StatisticsSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,10 +34,17 @@ public final class ClusterSessions implements Sessions {
 
   private final Siblings routers;
   private final Siblings inTurn;
+  private final ClusterStatistics statistics;
 
   public ClusterSessions(OwnAnswers own, Siblings others) {
     this.routers = others.after(own);
     this.inTurn = limited(others).after(own);
+    this.statistics = own.statistics();
+  }
+
+  @Override
+  public StatisticsSource statistics() {
+    return statistics;
   }
 
   private static Siblings limited(Siblings others) {

@@ -20,10 +20,16 @@ import java.util.stream.Collectors;
 public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> {
   private final OpenSessions sessions;
   private final TransactionDesk desk;
+  private final ClusterStatistics statistics;
 
-  public OwnAnswers(OpenSessions sessions, TransactionDesk desk) {
+  public OwnAnswers(OpenSessions sessions, TransactionDesk desk, ClusterStatistics statistics) {
     this.sessions = sessions;
     this.desk = desk;
+    this.statistics = statistics;
+  }
+
+  ClusterStatistics statistics() {
+    return statistics;
   }
 
   /// @throws HalcyonException if it is a question of a later release, or an abort has failed
@@ -32,6 +38,7 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
     RouterAnswer.Builder answer = RouterAnswer.newBuilder();
     switch (question.getKindCase()) {
       case LIST_SESSIONS -> answer.addAllSessions(list(question.getListSessions()));
+      case STATISTICS -> answer.setStatistics(statistics.answer(question.getStatistics()));
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
       case LIST_TRANSACTIONS -> answer.addAllTransactions(desk.all().join());
       case GET_TRANSACTION ->

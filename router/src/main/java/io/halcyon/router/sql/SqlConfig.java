@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param spillBytesMax bytes that all temporary files may have, at most
 /// @param catalogLease for how long transactions go by this router's copy of the catalog
 /// @param jobLease for how long a job stays this router's without a sign of life
+/// @param statistics whether statements, scans and writes are counted
 @Describe("SQL, over both gRPC and the PostgreSQL protocol.")
 public record SqlConfig(
     @Describe("Maximum concurrent SQL sessions over gRPC; more are rejected (Overloaded).")
@@ -41,7 +42,11 @@ public record SqlConfig(
     @Describe(
             "How long a router keeps a schema change job without a heartbeat before another "
                 + "router resumes the job.")
-        Duration jobLease) {
+        Duration jobLease,
+    @Describe(
+            "Whether this router counts statements, scans and writes for the pg_stat views. "
+                + "Unused indexes are not reported while any router has it off.")
+        boolean statistics) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
   /// Timestamps may be a second ahead after a change of leader.
@@ -55,7 +60,8 @@ public record SqlConfig(
           null,
           64L << 30,
           Duration.ofSeconds(6),
-          EngineConfig.DEFAULT.jobLease());
+          EngineConfig.DEFAULT.jobLease(),
+          true);
 
   public SqlConfig {
     if (sessionsMax < 1) {

@@ -47,6 +47,7 @@ public final class SqlConversation implements OpenSession.Control {
   private final Outlet outlet;
   private final SqlServices services;
   private final int processId;
+  private final int sessionsMax;
   private final Caller caller;
   // Bounded by the flow control of the call; empty: there are no more.
   private final BlockingQueue<Optional<SqlRequest>> requests = new LinkedBlockingQueue<>();
@@ -69,7 +70,9 @@ public final class SqlConversation implements OpenSession.Control {
 
   private long lastId;
 
-  SqlConversation(Outlet outlet, SqlServices services, int processId, Caller caller) {
+  SqlConversation(
+      Outlet outlet, SqlServices services, int processId, Caller caller, int sessionsMax) {
+    this.sessionsMax = sessionsMax;
     this.caller = caller;
     this.outlet = outlet;
     this.large = new LargeRequests(services.open().room());
@@ -205,6 +208,7 @@ public final class SqlConversation implements OpenSession.Control {
     }
     try (shown) {
       SqlSession session = shown.session();
+      session.settings().connectionsMax(sessionsMax);
       MessageClient client = new MessageClient(outlet, this::nextWithinStatement, session::context);
       client.answers(first);
       session.settings().tell(client);

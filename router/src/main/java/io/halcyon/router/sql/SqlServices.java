@@ -54,7 +54,9 @@ public record SqlServices(
     Identity who =
         new Identity(
             caller.name(), found.name(), found.id(), processId, caller.authenticated(), oversight);
-    return open.open(unlisted(settings, who), caller.from(), control);
+    SqlSession session = unlisted(settings, who);
+    session.statistics().countIn(engine.counters());
+    return open.open(session, caller.from(), control);
   }
 
   /// Makes one that nobody else sees.

@@ -41,7 +41,8 @@ public final class SqlSessions {
     }
     Access access = services.access();
     int number = services.processIds().getAsInt();
-    SqlConversation conversation = new SqlConversation(outlet, services, number, caller);
+    SqlConversation conversation =
+        new SqlConversation(outlet, services, number, caller, config.sessionsMax());
     open.add(conversation);
     if (closed) {
       // Since the look above; it may have been missed.

@@ -34,4 +34,15 @@ final class MeteredCalls {
       }
     };
   }
+
+  /// Returns whether a request does a statement's work. Heartbeats and cleanup may be sent while a
+  /// later statement runs.
+  static boolean isOfStatement(Request request) {
+    return request instanceof Request.Read
+        || request instanceof Request.Lock
+        || request instanceof Request.Prepare
+        || request instanceof Request.CommitOnePhase
+        || request instanceof Request.Apply
+        || request instanceof Request.Refresh;
+  }
 }

@@ -10,6 +10,7 @@ import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Traffic;
@@ -42,6 +43,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private final RingRouting routing;
   private final SnapshotReader reader;
   private final int session = OpenSession.ofThread();
+  private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private final long bornMillis;
   private boolean registered;
   // Whether a read keeps the snapshot from advancing.
@@ -140,6 +142,9 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     for (Effect.Send send : sends) {
       Pending call = new Pending(open, done, transactions.observer(session).sent(send.request()));
       calls.add(call);
+      if (fanOut != null) {
+        fanOut.sent(send.shard().value());
+      }
       transactions
           .calls()
           .send(send.shard(), routing.epoch(send.request()), send.request(), call, share);
@@ -224,6 +229,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
             new Origin("", "sql", isolation, true, session));
     driver.nameless();
     driver.ofSql();
+    driver.countIn(fanOut);
     var begun = new StoredTransaction(transactions, driver, bulk, OpenSession::shareOfThread);
     coordinated = begun;
     transactions.unregister(this);

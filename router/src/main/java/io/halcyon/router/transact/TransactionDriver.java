@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
@@ -76,6 +77,7 @@ final class TransactionDriver {
   private boolean gone;
   private volatile boolean nameless;
   private @Nullable TrafficMeter meter;
+  private @Nullable FanOut fanOut;
   private @Nullable Share share;
 
   TransactionDriver(
@@ -174,6 +176,11 @@ final class TransactionDriver {
   /// See {@link RingRouting#ofSql}.
   void ofSql() {
     routing.ofSql();
+  }
+
+  /// Has its requests counted for a session. Any thread, before the first statement.
+  void countIn(@Nullable FanOut counter) {
+    fanOut = counter;
   }
 
   /// Has reads and locks counted from now on.
@@ -308,6 +315,9 @@ final class TransactionDriver {
 
   private void send(Effect.Send send) {
     watch.sent(send.request(), nanos());
+    if (fanOut != null && MeteredCalls.isOfStatement(send.request())) {
+      fanOut.sent(send.shard().value());
+    }
     Consumer<Response> observed = transactions.observer(origin.session()).sent(send.request());
     ShardCalls.Reply reply =
         new ShardCalls.Reply() {

@@ -165,6 +165,7 @@ public final class TransactionStorage implements Storage {
     TransactionDriver driver = transactions.begin(strand, settings, start, origin);
     driver.nameless();
     driver.ofSql();
+    driver.countIn(OpenSession.fanOutOfThread());
     return new StoredTransaction(transactions, driver, bulk, shares);
   }
 

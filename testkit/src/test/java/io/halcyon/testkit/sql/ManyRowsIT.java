@@ -272,7 +272,8 @@ class ManyRowsIT {
                     null,
                     usual.spillBytesMax(),
                     usual.catalogLease(),
-                    usual.jobLease()));
+                    usual.jobLease(),
+                    usual.statistics()));
     try (Router small = Router.start(config);
         Connection connection =
             DriverManager.getConnection(

@@ -101,7 +101,8 @@ class SchemaJobsIT {
                 null,
                 usual.spillBytesMax(),
                 usual.catalogLease(),
-                Duration.ofSeconds(4)));
+                Duration.ofSeconds(4),
+                usual.statistics()));
   }
 
   private Connection connect(String address) throws SQLException {

@@ -16,6 +16,8 @@ import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +64,11 @@ final class AnalyzeRunner {
       look.storage().rollback();
     }
     write(found, false);
+    count(
+        catalog.databaseOf(known),
+        found.keySet(),
+        Counter.AUTO_ANALYZES,
+        Counter.AUTO_ANALYZED_MILLIS);
   }
 
   /// @param session the transaction that the statement is in
@@ -102,7 +110,22 @@ final class AnalyzeRunner {
       notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
     write(found, all && later.isEmpty());
+    count(
+        session.snapshot().database().id(),
+        found.keySet(),
+        Counter.ANALYZES,
+        Counter.ANALYZED_MILLIS);
     return Outcome.of(statement.analyze() ? "ANALYZE" : "VACUUM");
+  }
+
+  private void count(int database, Set<Integer> tables, Counter runs, Counter time) {
+    DatabaseCounters counters = engine.counters().database(database);
+    if (counters != null) {
+      for (int table : tables) {
+        counters.of(table).add(runs, 1);
+        counters.of(table).add(time, engine.clock().millis());
+      }
+    }
   }
 
   private void notice(String message) {

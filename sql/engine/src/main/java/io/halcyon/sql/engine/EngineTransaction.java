@@ -31,6 +31,7 @@ import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.table.Deferrals;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.StoredTables;
+import io.halcyon.sql.table.TableCounts;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -386,7 +387,10 @@ final class EngineTransaction implements DdlTransaction {
       throw SchemaConflicts.changedMeanwhile();
     }
     edit.write(storage, engine.storage().level(), table -> gates.hasClosed(List.of(table)));
-    return gates.room().commit(storage, notAfter);
+    long createdMillis = engine.clock().millis();
+    long at = gates.room().commit(storage, notAfter);
+    TableCounts.indexesCreated(committed.snapshot(), snapshot(), engine.counters(), createdMillis);
+    return at;
   }
 
   /// It would lose all the same, over a key that means nothing to its user.

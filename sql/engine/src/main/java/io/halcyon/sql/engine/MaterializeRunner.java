@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.schema.Materializer;
 import io.halcyon.sql.schema.Uses;
@@ -64,6 +65,7 @@ record MaterializeRunner(
       }
       load.finish();
     }
+    now.tables().counts().wrote(now.snapshot().table(table), Counter.INSERTED, count);
     return count;
   }
 
@@ -84,6 +86,7 @@ record MaterializeRunner(
       if (beside.snapshot().version() != now.snapshot().version()) {
         throw SchemaConflicts.changedMeanwhile();
       }
+      beside.tables().counts().countIn(engine.counters().database(now.snapshot().database().id()));
       Executor executor = beside.executor(beside.tables(), budget, new PlanCache(null), null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
       return storing.apply(() -> executor.open(query, ofQuery));

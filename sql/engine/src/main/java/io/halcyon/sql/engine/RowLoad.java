@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.store.StorageNumbers;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
@@ -229,6 +230,7 @@ public final class RowLoad implements AutoCloseable {
         transaction.tables().router().requireAccepted(now, rows, context);
         to.insert(rows);
         checkForeignKeys(now, rows);
+        transaction.tables().counts().wrote(now, Counter.INSERTED, rows.size());
         transaction.changes().loaded(now, rows.size());
       }
       case REWRITE -> {

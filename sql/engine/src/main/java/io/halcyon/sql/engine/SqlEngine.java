@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.statement.EngineSession;
 
@@ -13,4 +14,7 @@ public interface SqlEngine {
 
   /// @param database id of the one that the session works in
   EngineSession open(int database);
+
+  /// Returns the cumulative statistics of this process.
+  LocalStatistics counters();
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.statement.EngineSession;
@@ -44,6 +45,7 @@ public final class StoredEngine implements SqlEngine {
   private final CatalogLeases leases;
   private final StatisticsCache statistics;
   private final Upkeep upkeep;
+  private final LocalStatistics counters;
   private final Jobs jobs;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
@@ -79,6 +81,7 @@ public final class StoredEngine implements SqlEngine {
     this.storage = storage;
     this.config = config;
     this.statistics = new StatisticsCache(storage, clock);
+    this.counters = new LocalStatistics(clock);
     this.upkeep = new Upkeep(this);
     this.jobs = new Jobs(this);
     this.memory = memory;
@@ -105,6 +108,11 @@ public final class StoredEngine implements SqlEngine {
   @Override
   public EngineSession open(int database) {
     return new StoredSession(this, database);
+  }
+
+  @Override
+  public LocalStatistics counters() {
+    return counters;
   }
 
   /// Returns the whole catalog as it is now. Blocks.

@@ -16,6 +16,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.statement.EngineSession;
@@ -45,6 +46,7 @@ final class StoredSession implements EngineSession {
   private boolean alone;
   private boolean endsWithNext;
   private final Losses losses;
+  private final @Nullable DatabaseCounters counters;
   private final Presumptions presumptions;
   private volatile @Nullable EngineTransaction transaction;
   private volatile boolean cancelled;
@@ -58,6 +60,7 @@ final class StoredSession implements EngineSession {
   StoredSession(StoredEngine engine, int database) {
     this.engine = engine;
     this.database = database;
+    this.counters = engine.counters().database(database);
     this.losses = new Losses(engine.clock());
     this.presumptions = new Presumptions(engine.storage());
     this.temporary = new TemporaryTables(engine.memory());
@@ -367,6 +370,7 @@ final class StoredSession implements EngineSession {
 
   private EngineTransaction adopt(EngineTransaction now) {
     losses.begins();
+    now.tables().counts().countIn(counters);
     transaction = now;
     blank = true;
     if (cancelled) {
@@ -402,6 +406,7 @@ final class StoredSession implements EngineSession {
         notifications().committed(at);
         open.committed();
         engine.upkeep().changed(now.changedRows());
+        now.tables().counts().committed();
         return true;
       });
     } finally {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.StorageNumbers;
 import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +69,7 @@ final class Upkeep {
 
   private void run() {
     try {
+      engine.counters().prune(this::existingIds);
       removeUnused();
       analyzeChanged();
     } catch (HalcyonException | SqlError e) {
@@ -75,6 +78,11 @@ final class Upkeep {
       dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
       underWay.set(false);
     }
+  }
+
+  private IntPredicate existingIds() {
+    CatalogSnapshot catalog = engine.catalog();
+    return id -> catalog.find(id) != null || !catalog.withPart(id).isEmpty();
   }
 
   /// Rows were inserted, changed or removed.

@@ -233,6 +233,7 @@ final class Upsert {
     for (IndexDescriptor arbiter : arbiters) {
       List<byte @Nullable []> ofIndex =
           transaction.changes().uniqueKeys(table, arbiter.number(), rows);
+      transaction.tables().counts().lookedUp(table, arbiter.number(), rows.size(), 0);
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.get(row);
         if (key != null) {

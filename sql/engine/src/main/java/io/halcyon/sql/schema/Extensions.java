@@ -69,6 +69,8 @@ record Extensions(Schema schema) {
     return extension != Extension.PLPGSQL
         && !SchemaDescriptor.isTemporary(into)
         && CatalogLevel.hasExtensions(schema.storage())
+        && (extension != Extension.PG_STAT_STATEMENTS
+            || schema.storage().level() >= CatalogLevel.STATEMENT_STATISTICS)
         && InstalledExtensions.notedIn(extension, schema.snapshot()) == null
         && Authority.of(schema.snapshot(), schema.session()).may(Privilege.CREATE, into.id());
   }

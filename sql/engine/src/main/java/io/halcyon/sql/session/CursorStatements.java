@@ -181,7 +181,8 @@ final class CursorStatements {
       client.done("MOVE " + cursor.fetch(fetch, _ -> {}));
     } else {
       client.columns(cursor.columns());
-      client.done("FETCH " + cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows)));
+      long count = cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows));
+      client.done(session.statistics().completed("FETCH " + count));
     }
   }
 

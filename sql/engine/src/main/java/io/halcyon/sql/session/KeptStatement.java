@@ -6,6 +6,7 @@ import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.statement.EngineSession;
@@ -20,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// then have other columns than before. Owned by the session's thread.
 public final class KeptStatement {
   private final Statement statement;
+  private final StatementText text;
   private final List<SqlType> declared;
   private @Nullable Prepared prepared;
 
-  private KeptStatement(Statement statement, List<SqlType> declared) {
+  private KeptStatement(Statement statement, StatementText text, List<SqlType> declared) {
     this.statement = statement;
+    this.text = text;
     this.declared = declared;
   }
 
@@ -43,7 +46,8 @@ public final class KeptStatement {
       throw new SqlError(
           SqlState.UNDEFINED_PARAMETER, "a statement of this kind takes no parameters");
     }
-    return new KeptStatement(statement, List.copyOf(declared));
+    return new KeptStatement(
+        statement, StatementText.of(sql, script.parts().getFirst()), List.copyOf(declared));
   }
 
   /// Runs it as a message by itself. When this returns or throws, no implicit transaction is under
@@ -51,6 +55,11 @@ public final class KeptStatement {
   ///
   /// @param parameters returns their values, in the carriers of the types it is given
   public void run(
+      SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
+    session.statistics().begin(statement, text).run(() -> execute(session, parameters, client));
+  }
+
+  private void execute(
       SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
     if (!OwnStatements.isOne(statement)) {
       session.runWhole(

@@ -12,6 +12,7 @@ import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.BlockQueries.Typed;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// The statements that a session has prepared, by `PREPARE` or by its protocol. Owned by its
 /// thread.
 public final class NamedStatements {
-  private record Named(Statement statement, List<SqlType> declared, NamedStatement shown) {}
+  private record Named(
+      Statement statement, List<SqlType> declared, NamedStatement shown, StatementText text) {}
 
   private final SqlSession session;
   private final PreparedMemory memory;
@@ -92,7 +94,7 @@ public final class NamedStatements {
     String text = Printer.print(prepare);
     NamedStatement shown =
         new NamedStatement(prepare.name(), text, session.statementMicros(), types, true);
-    Named made = new Named(prepare.statement(), declared, shown);
+    Named made = new Named(prepare.statement(), declared, shown, StatementText.of(text));
     named.put(prepare.name(), made, PreparedMemory.estimate(text));
   }
 
@@ -160,6 +162,12 @@ public final class NamedStatements {
   /// Returns the statement that an `EXECUTE` names.
   Statement statementOf(SessionStatement.Execute execute) {
     return find(execute).statement();
+  }
+
+  /// Returns the `PREPARE` that an `EXECUTE` names; null if there is none.
+  @Nullable StatementText textOf(SessionStatement.Execute execute) {
+    Named statement = named.get(execute.name());
+    return statement == null ? null : statement.text();
   }
 
   private Named find(SessionStatement.Execute execute) {

@@ -112,6 +112,7 @@ final class Runs {
       session.tellNotices(client);
       throw e;
     }
+    session.statistics().retried(e);
     session.startsAgain();
     timeouts.pause(attempt);
   }
@@ -140,7 +141,7 @@ final class Runs {
       }
       session.tellNotices(client);
       returned.send();
-      client.done(rows.tag(count));
+      client.done(session.statistics().completed(rows.tag(count)));
     }
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.Notice;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.settings.ParsedSettings;
@@ -65,6 +66,7 @@ public final class SqlSession implements AutoCloseable {
   private final CursorStatements cursors;
   private final Cancels cancels;
   private final Notices notices = new Notices();
+  private final SessionStatistics statistics = new SessionStatistics(this);
   private State state = State.IDLE;
 
   /// The innermost function or procedure whose body is being run.
@@ -100,6 +102,10 @@ public final class SqlSession implements AutoCloseable {
 
   public Identity identity() {
     return identity;
+  }
+
+  public SessionStatistics statistics() {
+    return statistics;
   }
 
   public State state() {
@@ -202,8 +208,11 @@ public final class SqlSession implements AutoCloseable {
       int count = script.parts().size();
       for (int i = 0; i < count; i++) {
         Script.Part part = script.parts().get(i);
+        boolean last = i == count - 1;
         try {
-          run(part.statement(), client, count == 1, i == count - 1);
+          statistics
+              .begin(part.statement(), StatementText.of(sql, part))
+              .run(() -> run(part.statement(), client, count == 1, last));
         } catch (SqlError e) {
           throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
         }
@@ -284,7 +293,7 @@ public final class SqlSession implements AutoCloseable {
         if (last) {
           endImplicit();
         }
-        client.done(tag);
+        client.done(statistics.completed(tag));
       }
       default -> {
         requireSound();
@@ -455,6 +464,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private void over(boolean committed) {
+    statistics.transactionEnded(committed);
     cursors.forgetClosed();
     settings.end(committed);
     state = State.IDLE;
@@ -522,6 +532,7 @@ public final class SqlSession implements AutoCloseable {
   @Override
   public void close() {
     named.close();
+    statistics.sessionEnded();
     cursors.close(null);
     engine.close();
     settings.memory().close();

@@ -183,6 +183,10 @@ public final class SettingValues {
     return READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
   }
 
+  static boolean acceptsOnlyDefault(String name) {
+    return DEFAULT_ONLY.contains(name);
+  }
+
   /// Returns whether setting it deserves a notice. `pg_dump` sets the exceptions.
   public static boolean needsNotice(String name) {
     return isIgnored(name)

@@ -83,8 +83,8 @@ public final class Settings {
     });
   }
 
-  /// Defines `max_connections`, which only sessions of the PostgreSQL protocol have. Called before
-  /// the first statement.
+  /// Defines `max_connections`, the router's limit for the session's protocol. Called before the
+  /// first statement.
   public void connectionsMax(int count) {
     initial.put(MAX_CONNECTIONS, Integer.toString(count));
     values.put(MAX_CONNECTIONS, Integer.toString(count));

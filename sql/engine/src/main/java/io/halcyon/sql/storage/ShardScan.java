@@ -1,5 +1,7 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.sql.fragment.PageCounts;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A range that its shards are reading, each of them evaluating something over its own rows. Calls
@@ -13,6 +15,9 @@ public interface ShardScan extends AutoCloseable {
   /// key at which one has stopped; null if all have come to the end. So a range is cut into parts
   /// of bounded size without its rows being sent.
   byte @Nullable [] stride();
+
+  /// Has {@link #next} report the rows that shards have read for each page.
+  void onPage(Consumer<PageCounts> listener);
 
   /// Wants no more.
   @Override

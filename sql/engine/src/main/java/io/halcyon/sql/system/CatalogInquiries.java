@@ -89,6 +89,8 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
       case SERVER_PRIVILEGE -> absent("server", object(arguments));
       case WRAPPER_PRIVILEGE -> absent("foreign-data wrapper", object(arguments));
       case SETTINGS -> rows("pg_settings");
+      case STATEMENTS ->
+          PgStatStatements.view((Boolean) arguments.getFirst()).rows(catalog(), session);
       case CURSORS -> rows("pg_cursors");
       case PREPARED_STATEMENTS -> rows("pg_prepared_statements");
       case ZONE_NAMES -> rows("pg_timezone_names");

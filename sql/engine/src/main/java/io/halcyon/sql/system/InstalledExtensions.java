@@ -184,6 +184,9 @@ public final class InstalledExtensions {
     private void inText(String text) {
       for (Matcher found = NAME.matcher(text); found.find(); ) {
         String name = Objects.requireNonNullElse(found.group(2), "").toLowerCase(Locale.ROOT);
+        if (Extension.hasView(name)) {
+          used.add(Extension.PG_STAT_STATEMENTS);
+        }
         SqlType type = Types.find(name);
         Extension extension =
             type != null && Extension.has(type)

@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.settings.SettingDefinition;
+import io.halcyon.sql.settings.SettingDescriptions;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -32,7 +33,7 @@ final class PgSettings {
         rows.next()
             .set("name", setting.name())
             .set("setting", value)
-            .set("short_desc", SettingValues.isIgnored(setting.name()) ? "Has no effect." : null)
+            .set("short_desc", SettingDescriptions.of(setting.name()))
             .set("source", value.equals(setting.initial()) ? origin : "session")
             .set("boot_val", builtIn)
             .set("reset_val", setting.initial())

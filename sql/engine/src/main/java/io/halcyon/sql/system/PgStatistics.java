@@ -4,7 +4,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
@@ -19,48 +18,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What `ANALYZE` has found: `pg_stats`, and the number of rows in `pg_stat_user_tables`. Nobody
-/// counts scans and changes of a table over all routers, so these columns are NULL. Stateless.
+/// What `ANALYZE` has found: `pg_stats`. Stateless.
 final class PgStatistics {
   private PgStatistics() {}
 
   static List<SystemTable> tables() {
-    return List.of(
-        SystemTable.of("pg_catalog.pg_stats", PgStatistics::columns),
-        SystemTable.of("pg_catalog.pg_stat_all_indexes", PgStatistics::indexes),
-        SystemTable.of("pg_catalog.pg_stat_user_indexes", PgStatistics::indexes),
-        SystemTable.of("pg_catalog.pg_stat_all_tables", PgStatistics::counts),
-        SystemTable.of("pg_catalog.pg_stat_user_tables", PgStatistics::counts));
-  }
-
-  private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table && !table.partitioned()) {
-        for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
-          var _ =
-              rows.next()
-                  .set("relid", table.id())
-                  .set("indexrelid", index.id())
-                  .set("schemaname", catalog.schemaName(table.schema()))
-                  .set("relname", table.name())
-                  .set("indexrelname", index.name());
-        }
-      }
-    }
-  }
-
-  private static void counts(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table) {
-        TableStatistics known = session.services().statistics(table.id());
-        var _ =
-            rows.next()
-                .set("relid", table.id())
-                .set("schemaname", catalog.schemaName(table.schema()))
-                .set("relname", table.name())
-                .set("n_live_tup", known == null ? null : known.rows());
-      }
-    }
+    return List.of(SystemTable.of("pg_catalog.pg_stats", PgStatistics::columns));
   }
 
   /// They have values of rows, so only of columns that the user may read.

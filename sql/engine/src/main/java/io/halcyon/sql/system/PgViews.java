@@ -23,7 +23,6 @@ final class PgViews {
         SystemTable.of("pg_catalog.pg_indexes", PgViews::indexes),
         SystemTable.of("pg_catalog.pg_views", PgViews::views),
         SystemTable.of("pg_catalog.pg_matviews", PgViews::materialized),
-        SystemTable.of("pg_catalog.pg_statio_all_tables", PgViews::reads),
         SystemTable.of("pg_catalog.pg_sequence", PgViews::sequence),
         SystemTable.of("pg_catalog.pg_sequences", PgViews::sequences));
   }
@@ -54,18 +53,6 @@ final class PgViews {
   }
 
   /// Which tables there are; how much is read is not counted.
-  private static void reads(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table) {
-        var _ =
-            rows.next()
-                .set("relid", table.id())
-                .set("schemaname", catalog.schemaName(table.schema()))
-                .set("relname", table.name());
-      }
-    }
-  }
-
   private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table) {

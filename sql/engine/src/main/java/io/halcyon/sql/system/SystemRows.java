@@ -5,6 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +52,20 @@ final class SystemRows {
               SqlArray.of(Types.elementOf(type), items.elements());
           case null, default -> value;
         };
+    return this;
+  }
+
+  /// Sets all columns of the types `int8`, `float8` and `numeric` to zero.
+  SystemRows zeros() {
+    for (int i = 0; i < row.length; i++) {
+      row[i] =
+          switch (relation.columns().get(i).type().name()) {
+            case "int8" -> 0L;
+            case "float8" -> 0.0;
+            case "numeric" -> Numeric.of(0);
+            default -> row[i];
+          };
+    }
     return this;
   }
 

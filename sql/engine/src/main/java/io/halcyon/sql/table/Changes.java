@@ -18,6 +18,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -352,7 +353,8 @@ public final class Changes {
     outdated.add(table);
   }
 
-  private void count(TableDescriptor table, Batch rows) {
+  private void count(TableDescriptor table, Counter kind, Batch rows) {
+    tables.counts().wrote(table, kind, rows.size());
     now.rows += rows.size();
     loaded(table, rows.size());
   }
@@ -392,7 +394,7 @@ public final class Changes {
       writing(table, null);
       prefetches.withParents(
           () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
-      count(table, rows);
+      count(table, Counter.INSERTED, rows);
       exclusions.rowsCame(table, null, rows);
       foreignKeys.childrenCame(table, null, rows);
     }
@@ -408,6 +410,11 @@ public final class Changes {
             && presumed().row(change, layouts.apply(table.id()), catalog.get(), context());
     if (done) {
       touched.merge(table.id(), 1L, Long::sum);
+      tables.counts().lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
+      tables
+          .counts()
+          .wrote(
+              table, change instanceof BoundChange.Delete ? Counter.DELETED : Counter.UPDATED, 1);
     }
     return done;
   }
@@ -446,7 +453,7 @@ public final class Changes {
       tables.router().requireAccepted(table, after, context());
       writing(table, before);
       writer(table).update(before, after, () -> changingKeys(table, before, after));
-      count(table, before);
+      count(table, Counter.UPDATED, before);
       exclusions.rowsCame(table, before, after);
       foreignKeys.childrenCame(table, before, after);
       parentsWent(table, before, after);
@@ -513,7 +520,7 @@ public final class Changes {
     writing(table, rows);
     transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
     writer(table).delete(rows);
-    count(table, rows);
+    count(table, Counter.DELETED, rows);
   }
 
   /// Sets columns of rows to constants.
@@ -561,6 +568,7 @@ public final class Changes {
     RelationDescriptor relation = stored(table);
     TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
     List<KeyRange> points = KeyRange.points(keys);
+    tables.counts().lookedUp(table, index, 0, keys.size());
     EntrySource entries =
         new EntrySource(transaction, points, Manner.ALL, tables.locks().ofKeys(keys.size()));
     RowSource rows =

@@ -533,6 +533,15 @@ final class ForeignKeys {
         }
       }
     });
+    byIndex.forEach((index, distinct) ->
+        changes
+            .tables()
+            .counts()
+            .lookedUp(
+                changes.catalog().table(index.getFirst()),
+                index.getLast(),
+                distinct.size(),
+                distinct.stream().filter(present::contains).count()));
     return present;
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentJoin;
 import io.halcyon.sql.fragment.JoinStep;
+import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -28,8 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes the fragment for a {@link JoinAccess} and starts it.
 record JoinFragments(
-    StorageTransaction transaction, LongFunction<TableLayout> layouts, EvaluationContext context) {
-  private record RangeScan(Fragment fragment, KeyRange range) {}
+    StorageTransaction transaction,
+    LongFunction<TableLayout> layouts,
+    TableCounts counts,
+    EvaluationContext context) {
+  private record RangeScan(Fragment fragment, KeyRange range, ScanCounter counter) {}
 
   /// Returns null if the shards cannot run it.
   @Nullable BatchSource open(JoinAccess access) {
@@ -76,11 +80,24 @@ record JoinFragments(
     return bytes.length > ShardRows.FRAGMENT_BYTES_MAX
         ? null
         : new ShardJoinSource(
-            transaction.scanAtShards(Lists.map(scans, RangeScan::range), bytes),
+            start(scans, bytes),
+            scans.getFirst().counter,
             fragment,
             access,
             keys -> rows(access.table().access(), keys),
             context.room());
+  }
+
+  private ShardScan start(List<RangeScan> scans, byte[] fragment) {
+    ShardScan running = transaction.scanAtShards(Lists.map(scans, RangeScan::range), fragment);
+    scans.forEach(scan -> scan.counter.started());
+    running.onPage(page -> {
+      scans.getFirst().counter.evaluated(page);
+      for (int i = 0; i < page.colocated().size(); i++) {
+        scans.get(i + 1).counter.read(page.colocated().get(i));
+      }
+    });
+    return running;
   }
 
   /// Returns the scan of the fragment's own table, then those of colocated joins.
@@ -126,7 +143,8 @@ record JoinFragments(
                 null,
                 null,
                 Integer.MAX_VALUE),
-            range)
+            range,
+            counts.scan(layout, path.index(), match.unbounded(), 1, access))
         : null;
   }
 

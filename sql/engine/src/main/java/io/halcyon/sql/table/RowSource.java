@@ -60,6 +60,8 @@ final class RowSource implements BatchSource {
   private @Nullable EntrySource found;
   private DoublePredicate goesOn = _ -> true;
   private Runnable onClose = () -> {};
+  private ScanCounter counter = ScanCounter.NONE;
+  private boolean started;
   private long examined;
   private long passed;
   // Up to so many rows are fetched only as far as they are still missing.
@@ -160,6 +162,11 @@ final class RowSource implements BatchSource {
     return this;
   }
 
+  RowSource countedBy(ScanCounter counter) {
+    this.counter = counter;
+    return this;
+  }
+
   RowSource onClose(Runnable action) {
     this.onClose = action;
     return this;
@@ -181,7 +188,7 @@ final class RowSource implements BatchSource {
       if (rest == null) {
         return null;
       }
-      shards().begin(rest);
+      shards().begin(rest, counter);
       entries.skip(rest);
       atShards = true;
     }
@@ -192,6 +199,10 @@ final class RowSource implements BatchSource {
 
   @Override
   public @Nullable Batch next() {
+    if (!started) {
+      started = true;
+      counter.started();
+    }
     while (true) {
       Batch evaluated = shardsHelp ? fromShards() : null;
       if (evaluated != null) {
@@ -213,6 +224,7 @@ final class RowSource implements BatchSource {
       }
       Batch rows = met(page);
       passed += rows.size();
+      counter.matched(rows.size());
       if (locker != null && page.lock() == null && rows.size() > 0) {
         RowLocker.Locked locked = locker.lock(rows);
         rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
@@ -269,7 +281,9 @@ final class RowSource implements BatchSource {
   private EntrySource.@Nullable Page nextPage() {
     KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
     if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
-      search = ShardSearch.begin(transaction, index, access, rest, context, layout::primaryKeys);
+      search =
+          ShardSearch.begin(
+              transaction, index, access, rest, context, counter, layout::primaryKeys);
       shardsSearch = search != null;
       if (shardsSearch) {
         entries.skip(rest);
@@ -283,7 +297,9 @@ final class RowSource implements BatchSource {
       List<KeyRange> keys = named();
       if (keys.isEmpty()) {
         found = null;
-        return entries.next();
+        EntrySource.Page read = entries.next();
+        counter.read(read == null ? 0 : read.keys().size());
+        return read;
       }
       found = new EntrySource(transaction, keys, EntrySource.Manner.ALL, null);
     }
@@ -349,6 +365,7 @@ final class RowSource implements BatchSource {
     if (search != null) {
       search.close();
     }
+    counter.ended();
     onClose.run();
   }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Owned by one thread.
 final class ShardJoinSource implements BatchSource {
   private final ShardScan scan;
+  private final ScanCounter counter;
   private final Fragment fragment;
   private final JoinAccess access;
   private final Function<List<byte[]>, BatchSource> rowsByKey;
@@ -36,11 +37,13 @@ final class ShardJoinSource implements BatchSource {
 
   ShardJoinSource(
       ShardScan scan,
+      ScanCounter counter,
       Fragment fragment,
       JoinAccess access,
       Function<List<byte[]>, BatchSource> rowsByKey,
       ValueRoom room) {
     this.scan = scan;
+    this.counter = counter;
     this.fragment = fragment;
     this.access = access;
     this.rowsByKey = rowsByKey;
@@ -108,6 +111,7 @@ final class ShardJoinSource implements BatchSource {
   @Override
   public void close() {
     scan.close();
+    counter.ended();
     if (named != null) {
       named.close();
     }

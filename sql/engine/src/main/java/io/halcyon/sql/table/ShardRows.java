@@ -163,19 +163,21 @@ final class ShardRows implements BatchSource {
   }
 
   /// Begins with a range in which the transaction has not written.
-  void begin(KeyRange range) {
+  void begin(KeyRange range, ScanCounter counter) {
     scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
+    scan.onPage(counter::evaluated);
   }
 
   /// Begins with ascending ranges. All keys from the first to the last count as read, and the
   /// transaction has written none of them. Rows from between the ranges may come too.
-  void begin(List<KeyRange> ranges) {
+  void begin(List<KeyRange> ranges, ScanCounter counter) {
     scan =
         transaction.scanAtShards(
             ranges.getFirst().start(),
             ranges.getLast().toBefore(),
             null,
             new MultiRangeFragment(ranges, bytes).toBytes());
+    scan.onPage(counter::evaluated);
   }
 
   /// Returns rows as wide as the relation, of which the conditions that are {@link #left} have not

@@ -34,6 +34,7 @@ final class ShardSearch {
       TableAccess access,
       KeyRange range,
       EvaluationContext context,
+      ScanCounter counter,
       Function<Batch, List<byte[]>> keysOf) {
     List<Integer> key = rows.parts().stream().map(KeyPart::ordinal).toList();
     TableAccess search =
@@ -42,7 +43,7 @@ final class ShardSearch {
     if (!shards.left().isEmpty()) {
       return null;
     }
-    shards.begin(range);
+    shards.begin(range, counter);
     return new ShardSearch(shards, keysOf);
   }
 

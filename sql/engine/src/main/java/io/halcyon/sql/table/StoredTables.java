@@ -73,6 +73,7 @@ public final class StoredTables implements Tables {
 
   private final Consumer<LockStrength> mayLock;
   private final ChangeLocks locks = new ChangeLocks();
+  private final TableCounts counts = new TableCounts();
   private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
   private boolean onlyReads;
   private BooleanSupplier shardsJoin = () -> false;
@@ -94,6 +95,10 @@ public final class StoredTables implements Tables {
 
   public ChangeLocks locks() {
     return locks;
+  }
+
+  public TableCounts counts() {
+    return counts;
   }
 
   public PartitionRouter router() {
@@ -122,7 +127,7 @@ public final class StoredTables implements Tables {
 
   @Override
   public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
-    return new JoinFragments(transaction, layouts, context).open(access);
+    return new JoinFragments(transaction, layouts, counts, context).open(access);
   }
 
   /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left
@@ -467,6 +472,7 @@ public final class StoredTables implements Tables {
           Objects.requireNonNull(NearestNeighbours.of(layout.vectorIndex(path.index()), ranking)),
           access,
           context,
+          counts.scan(layout, path.index(), false, 1, access),
           () -> open(access, paths(access).getFirst().inAnyOrder(), work, context));
     }
     IndexLayout index = ordered(layout, path);
@@ -495,6 +501,9 @@ public final class StoredTables implements Tables {
         scan == null
             ? null
             : scan.rows(ranges, rowsMax, patience(scan, access, inAnyOrder), context);
+    ScanCounter counter =
+        counts.scan(
+            layout, path.index(), match.unbounded() && keyset == null, ranges.size(), access);
     boolean deferred = asked != null && asked.deferred();
     // Some of the candidates may be skipped.
     Manner manner =
@@ -511,6 +520,7 @@ public final class StoredTables implements Tables {
               : byTerms.apply(searching);
       RowSource found =
           new RowSource(searching, layout, index.entries(), entries, access.locking(null), context)
+              .countedBy(counter)
               .sieved(match);
       if (atShards && wanted == Long.MAX_VALUE) {
         found = found.withShards(ShardWork.NONE);
@@ -527,7 +537,9 @@ public final class StoredTables implements Tables {
         EntrySource met =
             new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
         return Gathered.from(
-            locking(index.entries(), met, access, context), Long.MAX_VALUE, context.room());
+            locking(index.entries(), met, access, context).countedBy(counter),
+            Long.MAX_VALUE,
+            context.room());
       });
     }
 
@@ -535,7 +547,8 @@ public final class StoredTables implements Tables {
         byTerms == null
             ? new EntrySource(transaction, inOrder, manner, onRead)
             : byTerms.apply(transaction);
-    RowSource rows = locking(index.entries(), entries, access, context).sieved(match);
+    RowSource rows =
+        locking(index.entries(), entries, access, context).countedBy(counter).sieved(match);
     return atShards ? rows.withShards(work) : rows;
   }
 

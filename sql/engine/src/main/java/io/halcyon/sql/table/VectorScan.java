@@ -41,6 +41,7 @@ final class VectorScan implements BatchSource {
   private final TableAccess access;
   private final EvaluationContext context;
   private final Supplier<BatchSource> exact;
+  private final ScanCounter counter;
   private @Nullable BatchSource result;
 
   /// @param exact opens the same access without the index
@@ -50,7 +51,9 @@ final class VectorScan implements BatchSource {
       NearestNeighbours search,
       TableAccess access,
       EvaluationContext context,
+      ScanCounter counter,
       Supplier<BatchSource> exact) {
+    this.counter = counter;
     this.transaction = transaction;
     this.table = table;
     this.search = search;
@@ -63,6 +66,7 @@ final class VectorScan implements BatchSource {
   @Override
   public @Nullable Batch next() {
     if (result == null) {
+      counter.started();
       List<Batch> rows =
           CompiledExpression.value(search.query(), context) instanceof DenseVector query
               ? nearest(query)
@@ -136,7 +140,7 @@ final class VectorScan implements BatchSource {
     BatchSource source;
     if (Arrays.equals(transaction.knownToShardsUpTo(lists.getFirst().start(), end), end)) {
       ShardRows shards = ShardRows.of(transaction, entries, all, work, context);
-      shards.begin(lists);
+      shards.begin(lists, counter);
       source = shards;
     } else {
       // Only ordinary reads see the transaction's own writes.

@@ -15,6 +15,7 @@ import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentRun;
 import io.halcyon.sql.fragment.LocalEntries;
 import io.halcyon.sql.fragment.MultiRangeFragment;
+import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Savepoints;
@@ -422,6 +423,13 @@ final class InMemoryStorage implements Storage {
       // Joins keep state from batch to batch.
       int batches = Fragment.of(fragment).joins().isEmpty() ? 1 : 20;
       return new ShardScan() {
+        private Consumer<PageCounts> onPage = _ -> {};
+
+        @Override
+        public void onPage(Consumer<PageCounts> listener) {
+          onPage = listener;
+        }
+
         @Override
         public byte @Nullable [] next() {
           asked();
@@ -445,6 +453,7 @@ final class InMemoryStorage implements Storage {
             }
           }
           byte[] page = run.finish();
+          onPage.accept(run.counts());
           evaluatedPages.add(page.length);
           return page;
         }

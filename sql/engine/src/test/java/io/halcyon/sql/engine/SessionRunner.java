@@ -9,6 +9,7 @@ import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.KeptStatement;
 import io.halcyon.sql.session.SqlSession;
@@ -73,17 +74,43 @@ public final class SessionRunner implements Client {
       Map<String, String> settings,
       boolean proved,
       PreparedMemory memory) {
+    this(
+        storage,
+        new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE),
+        user,
+        settings,
+        proved,
+        memory);
+  }
+
+  /// Opens one of several sessions of an engine.
+  SessionRunner(InMemoryStorage storage, StoredEngine engine, String user) {
+    this(storage, engine, user, Map.of(), false, PreparedMemory.ofHeap());
+  }
+
+  private SessionRunner(
+      InMemoryStorage storage,
+      StoredEngine engine,
+      String user,
+      Map<String, String> settings,
+      boolean proved,
+      PreparedMemory memory) {
     this.storage = storage;
     session =
         new SqlSession(
-            new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
-                .open(DatabaseDescriptor.FIRST_ID),
+            engine.open(DatabaseDescriptor.FIRST_ID),
             new Settings(user, settings),
             new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, Oversight.NONE),
             () -> 0,
             Timeouts.NEVER,
-            Sessions.NONE,
+            new Sessions() {
+              @Override
+              public StatisticsSource statistics() {
+                return engine.counters();
+              }
+            },
             memory);
+    session.statistics().countIn(engine.counters());
   }
 
   SqlSession session() {

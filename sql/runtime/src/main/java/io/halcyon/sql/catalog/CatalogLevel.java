@@ -21,6 +21,10 @@ public final class CatalogLevel {
 
   private static final int VECTORS = 14;
   private static final int PARTITIONING = 14;
+
+  /// A schema may note the extension `pg_stat_statements`.
+  public static final int STATEMENT_STATISTICS = 15;
+
   private static final int LOCAL_INDEXES = 13;
 
   /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
@@ -136,6 +140,9 @@ public final class CatalogLevel {
       case TableDescriptor table
           when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
           BUILT_IN_TRIGGERS;
+      case SchemaDescriptor schema
+          when schema.extensions().contains(Extension.PG_STAT_STATEMENTS.sqlName()) ->
+          STATEMENT_STATISTICS;
       case Descriptor _ when hasVectors(object) -> VECTORS;
       case TableDescriptor table when table.partitioned() || table.partition() != null ->
           PARTITIONING;

@@ -147,7 +147,10 @@ public final class CatalogView implements Catalog {
         return snapshot.described(found);
       }
     }
-    return null;
+    // Tools name the schema that they have created the extension in.
+    return name.size() > 1 && Extension.hasView(last) && hasSchema(name.get(name.size() - 2))
+        ? virtual.getOrDefault(SYSTEM, Map.of()).get(last)
+        : null;
   }
 
   private @Nullable Relation stored(String schemaName, String name) {

@@ -1,6 +1,9 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.monitor.StatisticsSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -74,5 +77,10 @@ public interface Sessions {
   /// session.
   default Map<Integer, SortedSet<Integer>> blockers() {
     return Map.of();
+  }
+
+  /// Returns what they have counted.
+  default StatisticsSource statistics() {
+    return new LocalStatistics(SystemClock.INSTANCE);
   }
 }

@@ -106,4 +106,9 @@ final class ColocatedCursor {
   long rowsRead() {
     return rowsRead;
   }
+
+  /// As {@link #rowsRead}, but before the predicates.
+  long rowsScanned() {
+    return scan.counts().read();
+  }
 }

@@ -83,6 +83,8 @@ public final class FragmentRun {
   private final @Nullable RankedPage ranked;
   private final ByteSink passedOver = new ByteSink();
   private long returnedRows;
+  private long readRows;
+  private long matchedRows;
   private long groupedBytes;
   private long keptBytes;
 
@@ -304,6 +306,7 @@ public final class FragmentRun {
     for (byte[] key : read.passedOver()) {
       passedOver.unsigned(key.length);
       passedOver.bytes(key);
+      readRows++;
       returnedRows++;
     }
     return (read.rows() == 0 || evaluate(read))
@@ -359,6 +362,8 @@ public final class FragmentRun {
         batch = condition.filter(batch, context);
       }
     }
+    readRows += read.rows();
+    matchedRows += batch.size();
     return batch;
   }
 
@@ -403,5 +408,10 @@ public final class FragmentRun {
       RowsCodec.write(ranked.rows(), types, out);
     }
     return FragmentOutput.of(passedOver, joins == null ? out : joins.withHeader(out));
+  }
+
+  public PageCounts counts() {
+    return new PageCounts(
+        readRows, matchedRows, joins == null ? List.of() : joins.colocatedRowsScanned());
   }
 }

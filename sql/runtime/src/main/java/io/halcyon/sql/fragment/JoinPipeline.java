@@ -11,6 +11,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -133,5 +134,13 @@ public final class JoinPipeline {
       unjoined.add(RowsCodec.read(types, batches));
     }
     return new Header(new JoinCounts(scanned, counts), unjoined);
+  }
+
+  List<Long> colocatedRowsScanned() {
+    return stages.stream()
+        .map(Stage::cursor)
+        .filter(Objects::nonNull)
+        .map(ColocatedCursor::rowsScanned)
+        .toList();
   }
 }

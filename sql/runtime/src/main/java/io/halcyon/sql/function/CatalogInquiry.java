@@ -19,6 +19,7 @@ public enum CatalogInquiry {
   SERVER_PRIVILEGE("has_server_privilege"),
   WRAPPER_PRIVILEGE("has_foreign_data_wrapper_privilege"),
   SETTINGS("pg_show_all_settings"),
+  STATEMENTS("pg_stat_statements"),
   CURSORS("pg_cursor"),
   PREPARED_STATEMENTS("pg_prepared_statement"),
   ZONE_NAMES("pg_timezone_names"),

@@ -30,7 +30,11 @@ public enum Extension {
   VECTOR("vector", "0.8.1", "vector data type and ivfflat and hnsw access methods"),
   HSTORE("hstore", "1.8", "data type for storing sets of (key, value) pairs"),
   UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
-  FUZZYSTRMATCH("fuzzystrmatch", "1.1", "determine similarities and distance between strings");
+  FUZZYSTRMATCH("fuzzystrmatch", "1.1", "determine similarities and distance between strings"),
+  PG_STAT_STATEMENTS(
+      "pg_stat_statements",
+      "1.10",
+      "track planning and execution statistics of all SQL statements executed");
 
   /// The OIDs of their types, functions and operators lie between those of PostgreSQL's own objects
   /// and those of users'.
@@ -53,27 +57,18 @@ public enum Extension {
   /// Each has a run of the OIDs in `extension-functions.tsv`.
   private static final NavigableMap<Integer, Extension> BY_FIRST_FUNCTION =
       new TreeMap<>(
-          Map.of(
-              15_100,
-              HSTORE,
-              15_200,
-              UNACCENT,
-              15_210,
-              FUZZYSTRMATCH,
-              15_250,
-              PGCRYPTO,
-              15_700,
-              VECTOR,
-              16_000,
-              AMCHECK,
-              16_001,
-              UUID_OSSP,
-              16_011,
-              PGCRYPTO,
-              16_019,
-              PG_TRGM,
-              16_200,
-              CITEXT));
+          Map.ofEntries(
+              Map.entry(15_100, HSTORE),
+              Map.entry(15_200, UNACCENT),
+              Map.entry(15_210, FUZZYSTRMATCH),
+              Map.entry(15_250, PGCRYPTO),
+              Map.entry(15_700, VECTOR),
+              Map.entry(16_000, AMCHECK),
+              Map.entry(16_001, UUID_OSSP),
+              Map.entry(16_011, PGCRYPTO),
+              Map.entry(16_019, PG_TRGM),
+              Map.entry(16_200, CITEXT),
+              Map.entry(16_300, PG_STAT_STATEMENTS)));
 
   private final String sqlName;
   private final String version;
@@ -92,6 +87,11 @@ public enum Extension {
   /// Returns whether one of them has a function of a name.
   public static boolean hasFunction(String name) {
     return FUNCTIONS.contains(name);
+  }
+
+  /// Returns whether one of them has a view of a name.
+  public static boolean hasView(String name) {
+    return name.equals("pg_stat_statements") || name.equals("pg_stat_statements_info");
   }
 
   /// Returns the one that has a function; null for PostgreSQL's own, and for users'.

@@ -43,6 +43,7 @@ public final class Kernels {
     AdvisoryLockFunctions.define(TABLE);
     NotificationFunctions.define(TABLE);
     SignalFunctions.define(TABLE);
+    StatisticsFunctions.define(TABLE);
     PrivilegeFunctions.define(TABLE);
     JsonbFunctions.define(TABLE);
     JsonBuildFunctions.define(TABLE);

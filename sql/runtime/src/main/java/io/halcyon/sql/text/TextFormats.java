@@ -23,6 +23,7 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Ranges;
@@ -94,6 +95,7 @@ public final class TextFormats {
       case "hstore" -> HstoreFormats.read(text);
       case "jsonb" -> JsonText.read(text);
       case "jsonpath" -> JsonPath.parse(text);
+      case "pg_lsn" -> Lsn.parse(text);
       default -> readTime(type, modifier, text, session);
     };
   }

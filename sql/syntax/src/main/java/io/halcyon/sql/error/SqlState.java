@@ -3,6 +3,7 @@ package io.halcyon.sql.error;
 /// PostgreSQL's error codes, by the names of its documentation's appendix A.
 public final class SqlState {
   public static final String SUCCESSFUL_COMPLETION = "00000";
+  public static final String WARNING = "01000";
   public static final String FEATURE_NOT_SUPPORTED = "0A000";
   public static final String CARDINALITY_VIOLATION = "21000";
   public static final String STRING_DATA_RIGHT_TRUNCATION = "22001";

@@ -1,0 +1,39 @@
+package io.halcyon.router.siblings;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Set;
+
+/// Remembers the other routers, to notice when one has left with its counters. Thread-safe.
+final class KnownRouters {
+  private static final int ABSENT_MAX = 256;
+
+  private final Set<Long> present = new HashSet<>();
+  // When each was first missed, the oldest first.
+  private final LinkedHashMap<Long, Long> absent = new LinkedHashMap<>();
+  private long lostMillis;
+
+  synchronized void heard(long router) {
+    absent.remove(router);
+    present.add(router);
+  }
+
+  /// Takes the routers that have answered a question to all.
+  ///
+  /// @return the last time at which a router may have left; 0 if none has
+  synchronized long answered(Collection<Long> routers, long nowMillis) {
+    present.forEach(router -> absent.put(router, nowMillis));
+    present.clear();
+    routers.forEach(this::heard);
+    while (absent.size() > ABSENT_MAX) {
+      unknownUntil(absent.pollFirstEntry().getValue());
+    }
+    return absent.values().stream().reduce(lostMillis, Math::max);
+  }
+
+  /// Routers may have left unnoticed until a time.
+  synchronized void unknownUntil(long millis) {
+    lostMillis = Math.max(lostMillis, millis);
+  }
+}

@@ -1,0 +1,199 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.monitor.Counters;
+import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.monitor.StatementText;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Counts a session's top-level statements, transactions and time. Owned by its thread.
+public final class SessionStatistics {
+  private static final StatementText COMMIT = StatementText.of("COMMIT");
+
+  private final SqlSession session;
+  private final FanOut fanOut = new FanOut();
+  private @Nullable Target target;
+  private @Nullable Execution current;
+  private long accountedNanos;
+
+  private record Target(LocalStatistics router, Counters database) {}
+
+  private enum Stage {
+    PAUSED,
+    RUNNING,
+    ENDED
+  }
+
+  SessionStatistics(SqlSession session) {
+    this.session = session;
+  }
+
+  /// Starts counting. The router's own sessions are not counted.
+  public void countIn(LocalStatistics router) {
+    DatabaseCounters database = router.database(session.identity().databaseId());
+    if (database != null) {
+      target = new Target(router, database.own());
+      accountedNanos = router.clock().monotonicNanos();
+      count(Counter.SESSIONS);
+    }
+  }
+
+  /// Returns null if the session is not counted.
+  public @Nullable FanOut fanOut() {
+    return target == null ? null : fanOut;
+  }
+
+  /// Returns a paused execution. As in PostgreSQL, `EXECUTE` counts for its `PREPARE`.
+  public Execution begin(Statement statement, @Nullable StatementText text) {
+    return new Execution(
+        switch (statement) {
+          case SessionStatement.Execute execute -> session.named().textOf(execute);
+          case SessionStatement.Prepare _ -> null;
+          default -> text;
+        });
+  }
+
+  /// Counts the commit at the end of a pipeline, which belongs to none of its statements.
+  public void commit(Runnable work) {
+    new Execution(COMMIT).run(work);
+  }
+
+  /// Takes the row count of the statement under way from its command tag, which it returns.
+  public String completed(String tag) {
+    if (current != null) {
+      boolean counts = !tag.isEmpty() && Character.isDigit(tag.charAt(tag.length() - 1));
+      current.rows = counts ? Long.parseLong(tag, tag.lastIndexOf(' ') + 1, tag.length(), 10) : 0;
+    }
+    return tag;
+  }
+
+  void retried(SqlError cause) {
+    countDeadlock(cause);
+    if (current != null) {
+      current.retries++;
+    }
+  }
+
+  private void countDeadlock(SqlError error) {
+    if (error.sqlState().equals(SqlState.DEADLOCK_DETECTED)) {
+      count(Counter.DEADLOCKS);
+    }
+  }
+
+  void transactionEnded(boolean committed) {
+    count(committed ? Counter.COMMITS : Counter.ROLLBACKS);
+  }
+
+  void sessionEnded() {
+    accountIdleTime();
+    if (session.state() != SqlSession.State.IDLE) {
+      transactionEnded(false);
+    }
+    target = null;
+  }
+
+  private void count(Counter counter) {
+    if (target != null) {
+      target.database.add(counter, 1);
+    }
+  }
+
+  private void accountIdleTime() {
+    var _ =
+        account(
+            session.state() == SqlSession.State.IDLE
+                ? Counter.IDLE_MICROS
+                : Counter.IDLE_IN_TRANSACTION_MICROS);
+  }
+
+  /// Adds the time since the last call to a counter, and returns it in nanoseconds.
+  private long account(Counter micros) {
+    if (target == null) {
+      return 0;
+    }
+    long nanos = target.router.clock().monotonicNanos() - accountedNanos;
+    accountedNanos += nanos;
+    target.database.add(micros, TimeUnit.NANOSECONDS.toMicros(nanos));
+    return nanos;
+  }
+
+  /// One execution of a statement, in several steps if its portal is suspended. One that fails is
+  /// not recorded, so the text of a misquoted password is never kept.
+  public final class Execution {
+    private final @Nullable StatementText text;
+    private final String user = session.settings().parsed().acting().user();
+    private Stage stage = Stage.PAUSED;
+    private long nanos;
+    private long rows;
+    private long retries;
+    private int shards;
+    private long requests;
+
+    private Execution(@Nullable StatementText text) {
+      this.text = text;
+    }
+
+    void run(Runnable work) {
+      resume();
+      try {
+        work.run();
+      } catch (SqlError e) {
+        failed(e);
+        throw e;
+      }
+      pause();
+      finish();
+    }
+
+    public void resume() {
+      if (target != null && stage == Stage.PAUSED) {
+        stage = Stage.RUNNING;
+        current = this;
+        accountIdleTime();
+        var _ = fanOut.take();
+      }
+    }
+
+    public void pause() {
+      if (stage == Stage.RUNNING) {
+        stage = Stage.PAUSED;
+        current = null;
+        nanos += Math.max(1, account(Counter.ACTIVE_MICROS));
+        FanOut.Sent sent = fanOut.take();
+        shards = Math.max(shards, sent.shards());
+        requests += sent.requests();
+      }
+    }
+
+    public void failed(SqlError error) {
+      pause();
+      stage = Stage.ENDED;
+      countDeadlock(error);
+    }
+
+    /// Records it once, if it is paused.
+    public void finish() {
+      if (target == null || text == null || stage != Stage.PAUSED) {
+        return;
+      }
+      stage = Stage.ENDED;
+      Counters counters = target.router.statement(user, session.identity().databaseId(), text);
+      counters.add(Counter.NANOS, nanos);
+      counters.add(Counter.NANOS_MIN, nanos);
+      counters.add(Counter.NANOS_MAX, nanos);
+      counters.add(Counter.NANOS_SQUARED, Double.doubleToRawLongBits((double) nanos * nanos));
+      counters.add(Counter.ROWS, rows);
+      counters.add(Counter.RETRIES, retries);
+      counters.add(Counter.SHARDS, shards);
+      counters.add(Counter.SHARD_REQUESTS, requests);
+      counters.add(Counter.CALLS, 1);
+    }
+  }
+}

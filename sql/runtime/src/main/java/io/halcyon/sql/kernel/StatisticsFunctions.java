@@ -1,0 +1,101 @@
+package io.halcyon.sql.kernel;
+
+import static java.util.Objects.requireNonNull;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.StatementKey;
+import io.halcyon.sql.monitor.StatisticsSource;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Lsn;
+import java.util.List;
+
+/// The functions that reset statistics, and others that monitoring tools call.
+final class StatisticsFunctions {
+  private static final String VOID = "";
+
+  private StatisticsFunctions() {}
+
+  static void define(KernelTable table) {
+    table.any(
+        "pg_stat_statements_reset",
+        (a, session) ->
+            resetStatements(
+                (Long) requireNonNull(a[0]),
+                (Long) requireNonNull(a[1]),
+                (Long) requireNonNull(a[2]),
+                session));
+    table.any(
+        "pg_stat_reset",
+        (_, session) ->
+            warnOfMissed(
+                forReset("pg_stat_reset", session).resetObject(database(session), 0), session));
+    table.oneIn("pg_stat_reset_single_table_counters", StatisticsFunctions::resetObject);
+    // Counts are neither buffered by sessions nor cached by transactions.
+    table.any("pg_stat_force_next_flush", (_, _) -> VOID);
+    table.any("pg_stat_clear_snapshot", (_, _) -> VOID);
+    table.any(
+        "pg_postmaster_start_time",
+        (_, session) ->
+            Calendar.ofUnixMillis(session.services().sessions().statistics().startedMillis()));
+    // As on a primary.
+    for (String name :
+        List.of(
+            "pg_last_xact_replay_timestamp", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn")) {
+      table.any(name, (_, _) -> null);
+    }
+    table.any(
+        "pg_wal_lsn_diff",
+        (a, _) -> ((Lsn) requireNonNull(a[0])).minus((Lsn) requireNonNull(a[1])));
+    // It fails only when evaluated, which it is not over the empty replication views.
+    table.any(
+        "pg_current_wal_lsn",
+        (_, _) -> {
+          throw SqlError.unsupported("function pg_current_wal_lsn()")
+              .withDetail("Each shard has its own Raft log.");
+        });
+  }
+
+  private static String resetStatements(
+      long user, long database, long fingerprint, SessionContext session) {
+    StatisticsSource source = forReset("pg_stat_statements_reset", session);
+    String name = user == 0 ? "" : session.services().roleName(user, session);
+    return name == null
+        ? VOID
+        : warnOfMissed(
+            source.resetStatements(new StatementKey(name, (int) database, fingerprint)), session);
+  }
+
+  private static String resetObject(Long oid, SessionContext session) {
+    StatisticsSource source = forReset("pg_stat_reset_single_table_counters", session);
+    return oid == 0
+        ? VOID
+        : warnOfMissed(source.resetObject(database(session), oid.intValue()), session);
+  }
+
+  private static int database(SessionContext session) {
+    return requireNonNull(session.services().seen()).snapshot().database().id();
+  }
+
+  private static StatisticsSource forReset(String function, SessionContext session) {
+    boolean allowed = session.services().superuser();
+    session.services().oversight().used("EXECUTE", function, allowed);
+    if (!allowed) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
+    }
+    return session.services().sessions().statistics();
+  }
+
+  private static String warnOfMissed(List<String> missed, SessionContext session) {
+    if (!missed.isEmpty()) {
+      session
+          .services()
+          .notice(
+              new SqlError(
+                  SqlState.WARNING, "statistics were not reset at " + String.join(", ", missed)));
+    }
+    return VOID;
+  }
+}

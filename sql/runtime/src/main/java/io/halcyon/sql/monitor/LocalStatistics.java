@@ -1,0 +1,110 @@
+package io.halcyon.sql.monitor;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// All counters of one router (docs/internals/read-write-path.md#cumulative-statistics).
+/// Thread-safe.
+public final class LocalStatistics implements StatisticsSource {
+  private static final int UNPRUNED_MAX = 1_000;
+
+  private final PhysicalClock clock;
+  private final long startedMillis;
+  private final StatementTable statements = new StatementTable();
+  private final Map<Integer, DatabaseCounters> databases = new ConcurrentHashMap<>();
+  private volatile boolean enabled = true;
+  private volatile int sizeAfterPruning;
+
+  public LocalStatistics(PhysicalClock clock) {
+    this.clock = clock;
+    this.startedMillis = clock.millis();
+  }
+
+  /// Switches counting off. Called before the first session.
+  public void disable() {
+    enabled = false;
+  }
+
+  public PhysicalClock clock() {
+    return clock;
+  }
+
+  @Override
+  public long startedMillis() {
+    return startedMillis;
+  }
+
+  /// Returns null if counting is off.
+  public @Nullable DatabaseCounters database(int id) {
+    return enabled ? databases.computeIfAbsent(id, DatabaseCounters::new) : null;
+  }
+
+  public Counters statement(String user, int database, StatementText text) {
+    return statements.of(new StatementKey(user, database, text.fingerprint()), text);
+  }
+
+  @Override
+  public StatisticsReport report(Scope scope, int database) {
+    StatisticsReport report = new StatisticsReport(clock.millis());
+    report.incompleteBefore(startedMillis);
+    if (!enabled) {
+      report.lacks("a router with router.sql.statistics=false");
+    } else if (scope == Scope.STATEMENTS) {
+      statements.addTo(report);
+    } else {
+      databases.forEach((id, counters) -> {
+        report.add(new ObjectKey(id, 0), counters.own().toList());
+        if (scope == Scope.OBJECTS && (database == 0 || database == id)) {
+          counters.forEachObject((key, each) -> report.add(key, each.toList()));
+        }
+      });
+    }
+    return report;
+  }
+
+  @Override
+  public List<String> resetStatements(StatementKey pattern) {
+    statements.reset(pattern, clock.millis());
+    return List.of();
+  }
+
+  @Override
+  public List<String> resetObject(int database, int object) {
+    DatabaseCounters counters = database(database);
+    if (counters != null) {
+      counters.reset(object, clock.millis());
+    }
+    return List.of();
+  }
+
+  /// Forgets dropped objects, if the number of counters has doubled since the last time.
+  ///
+  /// @param catalog reads which ids exist now
+  public void prune(Supplier<IntPredicate> catalog) {
+    if (size() <= Math.max(UNPRUNED_MAX, 2 * sizeAfterPruning)) {
+      return;
+    }
+    // Listed first: objects that are newer than the catalog must stay.
+    Set<ObjectKey> keys = report(Scope.OBJECTS, 0).objects().keySet();
+    IntPredicate exists = catalog.get();
+    for (ObjectKey key : keys) {
+      DatabaseCounters counters = databases.get(key.database());
+      if (!exists.test(key.database())) {
+        databases.remove(key.database());
+      } else if (counters != null && key.object() != 0 && !exists.test(key.object())) {
+        counters.remove(key);
+      }
+    }
+    sizeAfterPruning = size();
+  }
+
+  private int size() {
+    return databases.values().stream().mapToInt(DatabaseCounters::size).sum();
+  }
+}
