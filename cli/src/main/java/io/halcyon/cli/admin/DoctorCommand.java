@@ -6,6 +6,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.Finding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -37,7 +38,13 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     List<Finding> findings;
     try (var admin = options.connect()) {
-      findings = Checkup.of(admin.cluster());
+      findings = new ArrayList<>(Checkup.of(admin.cluster()));
+    }
+    // SQL would wait for a shard that has no leader.
+    if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
+      try (var client = options.connectAsClient()) {
+        findings.addAll(IndexFindings.of(client));
+      }
     }
     if (options.format() == OutputFormat.JSON) {
       findings.forEach(finding -> terminal.data().println(Printer.json(row(finding))));
