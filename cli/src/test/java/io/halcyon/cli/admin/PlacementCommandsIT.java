@@ -24,10 +24,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Placement rules and the replication factor on five nodes, of which three are in one region. A
 /// stalled node counts as down, so commands that count active nodes are awaited.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlacementCommandsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String SETTINGS =
@@ -63,31 +67,7 @@ class PlacementCommandsIT {
   }
 
   @Test
-  void theReplicationFactorGoesUpAndDownUnderWrites() {
-    assertThat(admin("replication", "7").err()).contains("needs as many active nodes");
-
-    for (int factor : List.of(5, 1, 3)) {
-      await(
-          "the command",
-          () -> admin("replication", Integer.toString(factor), "--wait=0s").code() == 0);
-      await(
-          "factor " + factor,
-          () -> {
-            assertThat(client.increment("count", 1).value()).isEqualTo(++count);
-            return state().getGrantors().getCurrentCount() == factor
-                && state().getShardsList().stream()
-                    .allMatch(shard ->
-                        !shard.hasMove()
-                            && shard.getReplicasCount() == factor
-                            && holders(shard.getId()).size() == factor);
-          });
-    }
-
-    assertThat(admin("replication", "3").out())
-        .isEqualToIgnoringNewLines("the replication factor is 3");
-  }
-
-  @Test
+  @Order(1)
   void aGroupStaysInItsRegionAndItsLossStopsNothingElse() throws Exception {
     PlacementRules rules = new PlacementRules(cluster.admin(), cluster.router().view());
     await(
@@ -145,10 +125,47 @@ class PlacementCommandsIT {
     for (EmbeddedNode node : region) {
       node.start();
     }
+  }
+
+  /// Runs while the dropped rule waits out the GC window.
+  @Test
+  @Order(2)
+  void theReplicationFactorChangesUnderWritesAndDroppedShardsAreDeleted() {
+    assertThat(admin("replication", "7").err()).contains("needs as many active nodes");
+    replicate(5);
+
+    // A node may get a shard back before it has deleted its removed replica.
+    assertThat(admin("replication", "3", "--wait=0s").code()).isZero();
+    await(
+        "a removal",
+        () -> state().getShards(0).hasMove() || state().getShards(0).getReplicasCount() < 5);
+    replicate(5);
+    replicate(1);
+    replicate(3);
+
+    assertThat(admin("replication", "3").out())
+        .isEqualToIgnoringNewLines("the replication factor is 3");
     await(
         "the shards' deletion",
         () -> state().getShardsCount() == 2 && holders(2).isEmpty() && holders(3).isEmpty());
     assertThat(admin("placement").out()).contains("no placement rules");
+  }
+
+  private void replicate(int factor) {
+    await(
+        "the command",
+        () -> admin("replication", Integer.toString(factor), "--wait=0s").code() == 0);
+    await(
+        "factor " + factor,
+        () -> {
+          assertThat(client.increment("count", 1).value()).isEqualTo(++count);
+          return state().getGrantors().getCurrentCount() == factor
+              && Placements.shards(state(), 0).stream()
+                  .allMatch(shard ->
+                      !shard.hasMove()
+                          && shard.getReplicasCount() == factor
+                          && holders(shard.getId()).size() == factor);
+        });
   }
 
   private static ClusterState state() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// | move to B, B not among the replicas | B opens an empty replica; learner; voter when it has caught up | B is listed |
 /// | same, and B is lost, leaves or lacks the rule's labels | B is taken out of the group | the move is gone |
 /// | move from A, B listed (or none to gain) | A hands leadership over, and is taken out of the group | A is not listed, the move is gone |
+/// | removal of A, and the others have lost their majority for good | A is confirmed as a voter | the move is gone |
 ///
 /// A node deletes what it holds when it is neither listed nor about to gain. The group's own
 /// membership changes before the record does in each direction, so nobody who is a voter deletes.
@@ -135,6 +137,10 @@ public final class Placer {
 
   private boolean givenUp(ClusterState state, ShardRecord shard, Set<Long> lost) {
     long gaining = shard.getMove().getTo();
+    if (gaining == 0) {
+      Layout layout = new Layout(state.toBuilder().clearShards().build(), lost);
+      return !keepsMajority(shard, host -> layout.isUp(host) || !layout.leaving(host));
+    }
     PlacementRule rule = Placements.rule(state, shard.getGroup());
     boolean leaves =
         state.getNodesList().stream()
@@ -153,6 +159,8 @@ public final class Placer {
       ReplicaMove move = shard.getMove();
       if (move.getTo() != 0 && !hosts.contains(move.getTo())) {
         gain(shard, givenUp);
+      } else if (move.getTo() == 0 && givenUp) {
+        cancelRemoval(shard);
       } else {
         lose(shard, hosts.contains(move.getFrom()));
       }
@@ -186,9 +194,17 @@ public final class Placer {
     }
   }
 
-  private boolean keepsMajority(ShardRecord shard) {
+  /// Promoting a voter changes nothing, and proves that it has not been removed yet.
+  private void cancelRemoval(ShardRecord shard) {
+    ReplicaMove move = shard.getMove();
+    if (steps.done(new ShardId(shard.getId()), new NodeId(move.getFrom()), Step.PROMOTE, true)) {
+      records.change(state -> MoveRecords.cancelled(state, shard.getId(), move));
+    }
+  }
+
+  private static boolean keepsMajority(ShardRecord shard, Predicate<Long> counts) {
     List<Long> rest = Layout.hosts(shard);
-    return 2 * rest.stream().filter(Layout.ofNodes(records.current())::isUp).count() > rest.size();
+    return 2 * rest.stream().filter(counts).count() > rest.size();
   }
 
   private void lose(ShardRecord shard, boolean listed) {
@@ -197,7 +213,7 @@ public final class Placer {
     if (id.equals(ShardId.SYSTEM) && !GrantorRecords.settled(records.current())) {
       return; // the node may be stopped once it holds nothing, so it must not be a grantor by then
     }
-    if (move.getTo() == 0 && !keepsMajority(shard)) {
+    if (move.getTo() == 0 && !keepsMajority(shard, Layout.ofNodes(records.current())::isUp)) {
       return; // a node has gone down since the removal was planned
     }
     if (!listed || steps.done(id, new NodeId(move.getFrom()), Step.REMOVE, true)) {

@@ -2,6 +2,7 @@ package io.halcyon.node.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
@@ -12,6 +13,7 @@ import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.rpc.release.Levels;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -45,6 +47,42 @@ class PlacerTest {
         .round();
 
     assertThat(Layout.replicas(view.current().getShards(0))).contains((long) GAINING);
+  }
+
+  @Test
+  void aRemovalWaitsForANodeThatTheRestNeedAndTakesThatNodeOnceItIsLost() {
+    ClusterState.Builder state =
+        ClusterState.newBuilder()
+            .setVersion(1)
+            .setLevel(Levels.PLACEMENT)
+            .putSettings(ClusterSettings.REPLICATION, "1");
+    var shard = state.addShardsBuilder().setId(1);
+    shard.getMoveBuilder().setFrom(3);
+    for (int node = 1; node <= 3; node++) {
+      state
+          .addNodesBuilder()
+          .setId(node)
+          .setRpcAddress("n" + node)
+          .setLiveness(node == 2 ? NodeRecord.Liveness.DOWN : NodeRecord.Liveness.ACTIVE);
+      shard.addReplicasBuilder().setNode(node);
+    }
+    view.offer(state.build());
+    FakeClock clock = new FakeClock();
+    Placer placer =
+        new Placer(
+            new Records(),
+            new ReplicaSteps(view, ledBy("n1")),
+            PlacementConfig.DEFAULT,
+            clock,
+            Runnable::run);
+
+    placer.round();
+    assertThat(view.current()).isEqualTo(state.build());
+
+    clock.advance(PlacementConfig.DEFAULT.lostAfter());
+    placer.round();
+    placer.round();
+    assertThat(Layout.replicas(view.current().getShards(0))).containsExactly(1L, 3L);
   }
 
   private static Peers ledBy(String address) {
