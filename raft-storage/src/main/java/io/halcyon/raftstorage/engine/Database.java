@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -60,6 +61,12 @@ final class Database implements AutoCloseable {
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
   private final CompactRangeOptions compactions =
       new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false);
+  private final CompactRangeOptions rewrites =
+      new CompactRangeOptions()
+          .setExclusiveManualCompaction(false)
+          .setCanceled(false)
+          .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
+  private final ReentrantLock fileDrops = new ReentrantLock();
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Database(
@@ -127,6 +134,12 @@ final class Database implements AutoCloseable {
   /// Returns the options for a family's files outside the store; the caller closes them.
   Options optionsOf(ColumnFamily family) {
     return options.of(family);
+  }
+
+  /// Returns the lock for dropping whole tables. That drops their tombstones too, and a {@link
+  /// FilePurge} would then keep the records that they hid.
+  ReentrantLock fileDrops() {
+    return fileDrops;
   }
 
   ServiceGate gate() {
@@ -222,9 +235,18 @@ final class Database implements AutoCloseable {
 
   /// Compacts all families and waits; {@link #close} cancels it.
   void compact() {
+    compact(compactions);
+  }
+
+  /// As {@link #compact()}, but also rewrites the files that are in the last level already.
+  void rewrite() {
+    compact(rewrites);
+  }
+
+  private void compact(CompactRangeOptions how) {
     try {
       for (ColumnFamilyHandle handle : handles) {
-        rocks.compactRange(handle, null, null, compactions);
+        rocks.compactRange(handle, null, null, how);
       }
     } catch (RocksDBException e) {
       throw failure(e);
@@ -343,6 +365,7 @@ final class Database implements AutoCloseable {
       return;
     }
     compactions.setCanceled(true);
+    rewrites.setCanceled(true);
     gate.close();
     memtables.remove(this);
     synchronized (longSnapshots) {
@@ -358,6 +381,7 @@ final class Database implements AutoCloseable {
     writes.close();
     flushes.close();
     compactions.close();
+    rewrites.close();
     options.close();
   }
 }

@@ -93,10 +93,14 @@ final class GarbageCollector {
   private void drop(ColumnFamily family, int endBucket) {
     byte[] start = Layout.bucketKey(0);
     byte[] end = Layout.bucketKey(endBucket);
-    try {
-      database.rocks().deleteFilesInRanges(database.handle(family), List.of(start, end), false);
-    } catch (RocksDBException e) {
-      throw database.failure(e);
+    if (database.fileDrops().tryLock()) {
+      try {
+        database.rocks().deleteFilesInRanges(database.handle(family), List.of(start, end), false);
+      } catch (RocksDBException e) {
+        throw database.failure(e);
+      } finally {
+        database.fileDrops().unlock();
+      }
     }
     if (hasBelow(family, endBucket)) {
       BatchBuffer batch = BatchBuffer.of(database);

@@ -30,7 +30,11 @@ final class GcHorizon {
     if (ts < now) {
       throw new HalcyonException(
           new Failure.OutOfRange(
-              "timestamp " + ts + " is before the GC threshold, which is " + now));
+              "timestamp "
+                  + ts
+                  + " is before the GC threshold, which is "
+                  + now
+                  + ": older versions were garbage collected or erased"));
     }
   }
 }

@@ -20,6 +20,9 @@ final class MetaKeys {
   /// The last split entry, {@link SplitPoint}.
   static final byte[] SPLIT = {0, 's'};
 
+  /// The last erasure for which this store's files were rewritten, `generation (8)`.
+  static final byte[] PURGED = {0, 'p'};
+
   private static final byte NAMED = 1;
 
   private MetaKeys() {}

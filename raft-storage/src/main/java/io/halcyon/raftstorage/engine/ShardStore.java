@@ -54,6 +54,7 @@ public final class ShardStore implements AutoCloseable {
   private final RecordScanner records;
   private final TokenRecords byToken;
   private final GarbageCollector garbage;
+  private final FilePurge filePurge;
 
   /// Held by the one that drops data.
   private final ReentrantLock garbageLock = new ReentrantLock();
@@ -78,6 +79,7 @@ public final class ShardStore implements AutoCloseable {
     this.records = new RecordScanner(database, points);
     this.byToken = new TokenRecords(database);
     this.garbage = new GarbageCollector(database, horizon);
+    this.filePurge = new FilePurge(database, writer);
   }
 
   /// Opens or creates the store in `directory`.
@@ -508,6 +510,14 @@ public final class ShardStore implements AutoCloseable {
       writer.flush();
       return CheckpointFiles.create(database, environment, target);
     });
+  }
+
+  public ErasableRecords erasable() {
+    return new ErasableRecords(database, writer);
+  }
+
+  public FilePurge filePurge() {
+    return filePurge;
   }
 
   public StoreSplits splits() {

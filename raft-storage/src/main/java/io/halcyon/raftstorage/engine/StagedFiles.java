@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -80,6 +81,18 @@ public final class StagedFiles implements AutoCloseable {
     ByteBuffer name = ByteBuffer.allocate(SstFile.ENCODED_BYTES);
     file.encode(name);
     return directory.resolve(HexFormat.of().formatHex(name.array()) + ".sst");
+  }
+
+  /// Lists the directory, partial files included, and makes the deletions so far durable.
+  public List<Path> list() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (var paths = Files.list(directory)) {
+      List<Path> files = paths.toList();
+      DurableFiles.force(directory);
+      return files;
+    }
   }
 
   public FileRetention retention() {

@@ -15,6 +15,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
@@ -60,6 +61,11 @@ final class StoreOptions implements AutoCloseable {
   private static final int LEVEL_0_DELAY_FILES = 36;
   private static final int LEVEL_0_STOP_FILES = 60;
 
+  private static final long MANIFEST_BYTES = 4 * MIB;
+
+  /// RocksDB's default.
+  private static final int MANIFEST_GROWTH_PERCENT = 500;
+
   private final DBOptions database;
   private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
   private final List<AutoCloseable> owned = new ArrayList<>();
@@ -77,7 +83,7 @@ final class StoreOptions implements AutoCloseable {
         .setMaxSubcompactions(Math.max(1, config.backgroundJobs() / 4))
         .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND_PER_JOB * config.backgroundJobs())
         .setBytesPerSync(MIB)
-        .setMaxManifestFileSize(4 * MIB)
+        .setMaxManifestFileSize(MANIFEST_BYTES)
         .setManifestPreallocationSize(64 * KIB)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0)
@@ -94,6 +100,24 @@ final class StoreOptions implements AutoCloseable {
     long writeBuffer = most - Randomness.unseeded().nextLong(most / 3);
     for (ColumnFamily family : ColumnFamily.values()) {
       families.put(family, own(familyOptions(family, writeBuffer, environment)));
+    }
+  }
+
+  /// Returns the options with which every flush starts a new MANIFEST, or else the usual ones.
+  /// RocksDB can change them while it runs, but the Java builder does not list them.
+  static MutableDBOptions manifestRolling(boolean always) {
+    String[] names = {"max_manifest_file_size", "max_manifest_space_amp_pct"};
+    String[] values = {
+      Long.toString(always ? 1 : MANIFEST_BYTES),
+      Integer.toString(always ? 0 : MANIFEST_GROWTH_PERCENT)
+    };
+    try {
+      var constructor =
+          MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
+      constructor.setAccessible(true);
+      return constructor.newInstance(names, values);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this RocksDB cannot set options by name", e);
     }
   }
 

@@ -318,6 +318,27 @@ public final class RatisHost implements AutoCloseable {
         .toList();
   }
 
+  /// Purges a replica's log as it is at the first call for a generation. That takes several calls,
+  /// between which the leader must append entries.
+  ///
+  /// @return whether it is gone; false if the replica is not open
+  public boolean eraseLog(ShardId shard, long generation) throws IOException {
+    RatisLog log = logs.get(shard);
+    RaftServer.Division division = log == null ? null : log.machine().division();
+    try {
+      return log != null
+          && division != null
+          && log.machine().erasure().advance(generation, division, log.machine().staged());
+    } catch (IllegalStateException e) {
+      throw new IOException("the log of " + shard + " has been closed", e);
+    }
+  }
+
+  /// Returns where the logs of damaged replicas are kept.
+  public Path removedLogs() {
+    return setup.directory().resolve("removed");
+  }
+
   /// Returns the current store of an open shard.
   public Optional<ShardStore> store(ShardId shard) {
     return Optional.ofNullable(logs.get(shard)).map(RatisLog::store);
@@ -342,7 +363,7 @@ public final class RatisHost implements AutoCloseable {
         }
         StoreHome.deleteTree(directory);
       } else if (Files.isDirectory(directory)) {
-        Path removed = setup.directory().resolve("removed");
+        Path removed = removedLogs();
         Files.createDirectories(removed);
         StoreHome.deleteTree(removed.resolve(directory.getFileName()));
         Files.move(directory, removed.resolve(directory.getFileName()));

@@ -41,6 +41,7 @@ final class ReplicaTasks {
   private final LogRetention retention;
   private final IdleLog idle;
   private final StagedFileCleanup cleanup;
+  private final LogErasure erasure = new LogErasure();
   private final AtomicBoolean compacting = new AtomicBoolean();
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean syncing = new AtomicBoolean();
@@ -57,6 +58,10 @@ final class ReplicaTasks {
     this.threads = threads;
     this.checkpoints = checkpoints;
     this.fetched = fetched;
+  }
+
+  LogErasure erasure() {
+    return erasure;
   }
 
   Executor disk() {
@@ -115,6 +120,7 @@ final class ReplicaTasks {
               retention.purgeable(closed, applied, needed, worth),
               idle.purgeable(
                   closed, Math.min(applied, needed), LogInspection.commonIndex(division)));
+      last = Math.max(last, erasure.purgeable(closed, Math.min(applied, needed)));
       if (store.durableIndex() < last
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();

@@ -131,6 +131,10 @@ final class ShardStateMachine extends BaseStateMachine
     return storage;
   }
 
+  LogErasure erasure() {
+    return tasks.erasure();
+  }
+
   StoreHome home() {
     return home;
   }

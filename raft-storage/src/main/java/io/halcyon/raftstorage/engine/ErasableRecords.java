@@ -1,0 +1,94 @@
+package io.halcyon.raftstorage.engine;
+
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The records beside current versions that can hold deleted data, as they are stored. Threads and
+/// failures are as for {@link ShardStore}.
+public final class ErasableRecords {
+  /// A column family; {@link ColumnFamily} has the layouts.
+  public enum Family {
+    INTENTS(ColumnFamily.INTENTS),
+    TXNS(ColumnFamily.TXNS),
+    REMEMBERED(ColumnFamily.REMEMBERED),
+    OUTCOMES(ColumnFamily.OUTCOMES),
+    HISTORY(ColumnFamily.HISTORY);
+
+    private final ColumnFamily stored;
+
+    Family(ColumnFamily stored) {
+      this.stored = stored;
+    }
+
+    /// Returns what stands for it in an entry.
+    public byte code() {
+      return stored.code();
+    }
+  }
+
+  private final Database database;
+  private final StoreWriter writer;
+
+  ErasableRecords(Database database, StoreWriter writer) {
+    this.database = database;
+    this.writer = writer;
+  }
+
+  /// Returns the first key of the bucket that a time lies in.
+  public static byte[] bucketStart(long millis) {
+    return Layout.bucketKey(Layout.bucketOfMillis(millis));
+  }
+
+  /// Returns the first key after that bucket.
+  public static byte[] bucketEnd(long millis) {
+    return Layout.bucketKey(Layout.bucketOfMillis(millis) + 1);
+  }
+
+  /// Passes on the keys and values of about `bytesMax` of a range.
+  ///
+  /// @return the next key; null at the end of the range
+  public byte @Nullable [] read(
+      Family family,
+      byte[] start,
+      byte @Nullable [] end,
+      int bytesMax,
+      BiConsumer<byte[], byte[]> visitor) {
+    database.gate().enter();
+    try (var records =
+        new BoundedIterator(
+            database, family.stored, null, start, end, BoundedIterator.Caching.PASS)) {
+      long bytes = 0;
+      for (boolean valid = records.seekToFirst(); valid; valid = records.next()) {
+        if (bytes >= bytesMax) {
+          return records.key();
+        }
+        byte[] value = records.value();
+        bytes += records.keyLength() + value.length;
+        visitor.accept(records.key(), value);
+      }
+      return null;
+    } finally {
+      database.gate().leave();
+    }
+  }
+
+  /// Deletes the buckets that lie wholly below the GC horizon and the deduplication horizon. Unlike
+  /// garbage collection it does not flush, so the thread that applies may call it.
+  public void deleteOldBuckets() {
+    database.gate().enter();
+    try {
+      byte[] first = Layout.bucketKey(0);
+      byte[] requests = bucketStart(writer.forgottenBeforeMillis());
+      // The stored horizon, which reaches the disk no later than this deletion does.
+      byte[] stored = database.get(ColumnFamily.META, MetaKeys.HORIZON);
+      long horizon = stored == null ? 0 : (long) Layout.LONG.get(stored, 0);
+      BatchBuffer batch = BatchBuffer.of(database);
+      batch.deleteRange(ColumnFamily.HISTORY, first, Layout.bucketKey(Layout.bucket(horizon)));
+      batch.deleteRange(ColumnFamily.OUTCOMES, first, requests);
+      batch.deleteRange(ColumnFamily.REMEMBERED, first, requests);
+      database.write(batch.serialize());
+    } finally {
+      database.gate().leave();
+    }
+  }
+}
