@@ -39,6 +39,7 @@ final class AnalyzeRunner {
   private final StoredEngine engine;
   private final SessionContext context;
   private final BooleanSupplier cancelled;
+  private long sampledAt = Long.MAX_VALUE;
 
   AnalyzeRunner(StoredEngine engine, SessionContext context, BooleanSupplier cancelled) {
     this.engine = engine;
@@ -219,6 +220,7 @@ final class AnalyzeRunner {
     Sample sample =
         new TableSampler(look.tables(), context, cancelled)
             .sample(relation, columns, engine.storage().level() >= TableSampler.AT_SHARDS_LEVEL);
+    sampledAt = Math.min(sampledAt, look.storage().readTimestamp());
     Map<Integer, ColumnStatistics> found = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       int ordinal = columns.get(i);
@@ -244,6 +246,7 @@ final class AnalyzeRunner {
           List<Long> tables = new ArrayList<>(gone.keySet());
           found.keySet().forEach(table -> tables.add((long) table));
           StatisticsStore.logChange(transaction, engine.storage().level(), tables);
+          StatisticsStore.requireRecent(transaction, sampledAt);
           found.forEach((table, each) -> StatisticsStore.write(transaction, table, each));
           gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
         });

@@ -1,11 +1,14 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Records where rows went whose primary key was changed. A row is stored under its primary key, so
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
 /// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
 /// writes one record for their table instead. Records expire. Owned by the session's thread.
-final class MovedRows {
+public final class MovedRows {
   /// As long as a statement may read by default.
   private static final Duration LIFE = Duration.ofDays(1);
 
@@ -98,6 +102,30 @@ final class MovedRows {
     return moves;
   }
 
+  /// Returns the keys of all records.
+  public static KeyRange all() {
+    return KeyRange.of(CatalogIndex.MOVED_ROWS.key().toBytes());
+  }
+
+  /// Replaces records, which hold primary keys, with one for each of their tables. A statement that
+  /// would have needed them fails with 40001.
+  public static void erase(StorageTransaction transaction, List<byte[]> keys) {
+    var moves = new MovedRows(transaction);
+    moves.id = Randomness.identity();
+    for (byte[] key : keys) {
+      KeyDecoder columns = new KeyDecoder(key);
+      var _ = columns.tablePrefix(CatalogIndex.MOVED_ROWS.number());
+      int table =
+          (Integer)
+              Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
+      byte[] ofTable = key(table, new byte[0]);
+      if (!Arrays.equals(key, ofTable)) {
+        transaction.delete(key);
+        transaction.putFor(ofTable, moves.value(new byte[0]), LIFE);
+      }
+    }
+  }
+
   private static Move move(byte[] value) {
     ByteBuffer header = ByteBuffer.wrap(value);
     return new Move(
@@ -108,8 +136,12 @@ final class MovedRows {
     return key(table, new byte[0]);
   }
 
-  /// A primary key may be as long as a key can be, so it is hashed.
   private static byte[] key(TableDescriptor table, byte[] row) {
+    return key(table.id(), row);
+  }
+
+  /// A primary key may be as long as a key can be, so it is hashed.
+  private static byte[] key(int table, byte[] row) {
     ByteBuffer hash;
     try {
       hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(row));
@@ -118,7 +150,7 @@ final class MovedRows {
     }
     KeyEncoder key = CatalogIndex.MOVED_ROWS.key();
     int prefix = key.length();
-    int part = key.appendInt4(table.id(), KeyOrder.ASC_NULLS_LAST).length() - prefix;
+    int part = key.appendInt4(table, KeyOrder.ASC_NULLS_LAST).length() - prefix;
     return key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
         .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, part)

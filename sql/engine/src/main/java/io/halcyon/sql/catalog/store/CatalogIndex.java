@@ -51,7 +51,7 @@ public enum CatalogIndex {
   }
 
   /// Returns the number that its keys have.
-  int number() {
+  public int number() {
     return number;
   }
 

@@ -28,6 +28,8 @@ public final class JobStore {
   /// For so long a job that has ended can be looked at.
   private static final Duration KEPT = Duration.ofDays(7);
 
+  private static final String ERASED = "the error message was erased";
+
   private JobStore() {}
 
   /// Takes the id of a new job.
@@ -104,6 +106,16 @@ public final class JobStore {
       StorageTransaction transaction, Job job, long rows, @Nullable SqlError problem) {
     Job ended = job.ended(transaction.readTimestamp(), rows, problem);
     transaction.putFor(key(CatalogIndex.JOBS, job.id()), format(ended), KEPT);
+  }
+
+  /// Removes the text of a failed job's error, which may quote a row.
+  public static void eraseError(StorageTransaction transaction, Job job) {
+    Job.End end = job.end();
+    Job.Problem problem = end == null ? null : end.problem();
+    if (end != null && problem != null && !problem.message().equals(ERASED)) {
+      Job erased = job.ended(end.timestamp(), end.rows(), new SqlError(problem.sqlState(), ERASED));
+      transaction.putFor(key(CatalogIndex.JOBS, job.id()), format(erased), KEPT);
+    }
   }
 
   private static byte[] key(CatalogIndex index, int id) {

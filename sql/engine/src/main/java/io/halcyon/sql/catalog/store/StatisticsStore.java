@@ -88,6 +88,29 @@ public final class StatisticsStore {
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
+  /// Refuses statistics from older snapshots from now on: they may show rows that are being erased.
+  public static void refuseSamplesBefore(StorageTransaction transaction, long timestamp) {
+    long floor = Math.max(timestamp, version(transaction.getValidated(floorKey())));
+    transaction.put(floorKey(), ByteBuffer.allocate(Long.BYTES).putLong(floor).array());
+  }
+
+  /// @throws SqlError 40001 if statistics from that snapshot must not be written
+  public static void requireRecent(StorageTransaction transaction, long sampledAt) {
+    if (sampledAt < version(transaction.getValidated(floorKey()))) {
+      throw new SqlError(SqlState.SERIALIZATION_FAILURE, "an erasure began during ANALYZE")
+          .withHint("Run it again.");
+    }
+  }
+
+  /// `table 1 | index 21 | 1` has the timestamp (8) of the last erasure.
+  private static byte[] floorKey() {
+    return CatalogIndex.STATISTICS_VERSION
+        .key()
+        .appendInt4(1, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+
   private static byte[] versionKey() {
     return CatalogIndex.STATISTICS_VERSION.key().distributedBy(0, 0).toBytes();
   }

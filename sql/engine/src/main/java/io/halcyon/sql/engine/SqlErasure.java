@@ -1,0 +1,195 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.encoding.DroppedFields;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.table.MovedRows;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// SQL's part of one erasure: deletes the copies of deleted data that the store takes for current
+/// (docs/internals/erasure.md). Owned by one thread; calls block.
+public final class SqlErasure {
+  private static final int PAGE_ROWS = 200;
+  private static final long LOCK_MILLIS = 1_000;
+
+  /// Repeats an idempotent step that fails, or gives the erasure up.
+  public interface Retry {
+    <R> R call(Supplier<R> step);
+
+    default void run(Runnable step) {
+      var _ =
+          call(() -> {
+            step.run();
+            return true;
+          });
+    }
+  }
+
+  private final StoredEngine engine;
+  private final Storage storage;
+  private final Retry retry;
+  private final Set<Integer> drafts;
+  private List<Unused> dropped = List.of();
+
+  public SqlErasure(StoredEngine engine, Retry retry) {
+    this.engine = engine;
+    this.storage = engine.storage();
+    this.retry = retry;
+    this.drafts = retry.call(this::currentDrafts);
+  }
+
+  private Set<Integer> currentDrafts() {
+    return storage.look(StorageNumbers::all).stream()
+        .filter(Unused::draft)
+        .map(Unused::number)
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns whether a load or schema change from before the erasure has uncommitted storage.
+  public boolean hasEarlierDrafts() {
+    if (drafts.isEmpty()) {
+      return false;
+    }
+    var _ = engine.upkeep().removeUnused();
+    return !Collections.disjoint(drafts, currentDrafts());
+  }
+
+  /// Deletes or replaces derived data in ordinary transactions, and notes what has been dropped.
+  public void deleteCopies(long requestedAt) {
+    for (Descriptor each : retry.call(engine::catalog).all()) {
+      if (each instanceof TableDescriptor table && !table.partitioned()) {
+        stripDroppedColumns(table);
+      }
+    }
+    change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
+    retry.run(engine.statistics()::read);
+    for (long table : List.copyOf(engine.statistics().all().keySet())) {
+      retry.run(() -> replaceStatistics((int) table));
+    }
+    for (Job job : retry.call(() -> storage.look(JobStore::jobs))) {
+      if (job.state() == Job.State.FAILED) {
+        change(transaction -> JobStore.eraseError(transaction, job));
+      }
+    }
+    forEachPage(
+        MovedRows.all(), page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
+    forEachPage(
+        KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
+        page -> change(transaction -> page.keys().forEach(transaction::delete)));
+    dropped =
+        Lists.filter(
+            retry.call(() -> storage.look(StorageNumbers::all)), unused -> !unused.draft());
+  }
+
+  private void stripDroppedColumns(TableDescriptor table) {
+    var fields = new DroppedFields(table);
+    if (!fields.possible()) {
+      return;
+    }
+    byte[] rows =
+        new KeyEncoder()
+            .tablePrefix(table.storage(), table.indexes().getFirst().number())
+            .toBytes();
+    forEachPage(
+        KeyRange.of(rows),
+        page -> {
+          List<byte[]> keys =
+              IntStream.range(0, page.keys().size())
+                  .filter(i ->
+                      fields.stripped(page.values().get(i)).length < page.values().get(i).length)
+                  .mapToObj(page.keys()::get)
+                  .toList();
+          if (!keys.isEmpty()) {
+            change(transaction -> strip(transaction, fields, keys));
+          }
+        });
+  }
+
+  private static void strip(
+      StorageTransaction transaction, DroppedFields fields, List<byte[]> keys) {
+    transaction.lockTimeout(() -> LOCK_MILLIS);
+    var rows = transaction.lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT).values();
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] row = rows.get(i);
+      if (row != null) {
+        transaction.putKeepingKeys(keys.get(i), fields.stripped(row));
+        fields.pieces(row).forEach(transaction::delete);
+      }
+    }
+  }
+
+  /// `ANALYZE` leaves the statistics of dropped columns and tables, so those are removed after it.
+  private void replaceStatistics(int id) {
+    new AnalyzeRunner(engine, SessionContext.FOR_TEXTS, () -> false).run(id);
+    TableStatistics stored = engine.statistics().all().get((long) id);
+    if (stored == null) {
+      return;
+    }
+    Descriptor table = engine.catalog().find(id);
+    Map<Integer, ColumnStatistics> kept = new HashMap<>(stored.columns());
+    if (table instanceof TableDescriptor existing
+        && !kept.keySet().retainAll(Lists.map(existing.columns(), ColumnDescriptor::id))) {
+      return;
+    }
+    storage.change(transaction -> {
+      StatisticsStore.logChange(transaction, storage.level(), List.of((long) id));
+      StatisticsStore.remove(transaction, id, stored);
+      if (table instanceof TableDescriptor) {
+        StatisticsStore.write(transaction, id, new TableStatistics(stored.rows(), kept));
+      }
+    });
+  }
+
+  /// Removes the tables and indexes that {@link #deleteCopies} has found dropped.
+  ///
+  /// @param horizon below which all shards refuse reads; later than that call
+  public void removeDropped(long horizon) {
+    for (Unused unused : dropped) {
+      retry.run(() -> storage.drop(unused.start(), unused.end(), horizon - 1));
+      change(transaction -> StorageNumbers.removed(transaction, unused));
+    }
+  }
+
+  /// Reads each page in a snapshot of its own, so that no old versions are held.
+  private void forEachPage(KeyRange range, Consumer<ScanPage> work) {
+    for (KeyRange rest = range; rest != null; ) {
+      var request = new ScanRequest(rest.start(), rest.toBefore(), null, PAGE_ROWS, false);
+      ScanPage page = retry.call(() -> storage.look(transaction -> transaction.scan(request)));
+      if (!page.keys().isEmpty()) {
+        work.accept(page);
+      }
+      rest = page.more() ? rest.behind(page.keys().getLast(), false) : null;
+    }
+  }
+
+  private void change(Consumer<StorageTransaction> work) {
+    retry.run(() -> storage.change(work));
+  }
+}
