@@ -60,7 +60,8 @@ final class NodeServices {
   }
 
   NodeHistoryService.Host history(ReplicaConfig config) {
-    return new HistoryHost(node, this::current, config);
+    return new HistoryHost(
+        node, this::current, shards()::replica, new NodePurge(directory), config);
   }
 
   AdminService.Host admin() {

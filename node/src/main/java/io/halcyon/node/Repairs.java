@@ -220,7 +220,7 @@ final class Repairs {
       if (again) {
         StoreHome.deleteTree(store);
       } else if (Files.exists(store)) {
-        Path aside = resources.directory().root().resolve("damaged").resolve(shard.toString());
+        Path aside = resources.directory().damaged().resolve(shard.toString());
         StoreHome.deleteTree(aside);
         Files.createDirectories(aside.getParent());
         Files.move(store, aside);

@@ -24,6 +24,7 @@ import io.halcyon.router.console.Activity;
 import io.halcyon.router.console.Console;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
+import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.history.HistoryFigures;
 import io.halcyon.router.history.HistoryKeeper;
@@ -279,6 +280,7 @@ public final class Router implements AutoCloseable {
             new Exporter(dispatcher, transactions.oldReads()),
             new Loader(dispatcher, admission, bulk, clock),
             new TableRestores(storage, engine),
+            new Erasure.Services(operators, engine, clock),
             hlc,
             access,
             room,
@@ -328,6 +330,10 @@ public final class Router implements AutoCloseable {
         "halcyon.router.backup.continuous.lag.seconds",
         "Age of the last recorded position of a continuous backup",
         figures::continuousLagSeconds);
+    metrics.gauge(
+        "halcyon.router.erasure.pending.seconds",
+        "Age of an erasure that has not succeeded",
+        figures::pendingErasureSeconds);
   }
 
   private void gauges(RouterMetrics metrics, Watches watches) {

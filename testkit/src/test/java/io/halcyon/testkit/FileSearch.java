@@ -7,8 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4Exception;
@@ -28,14 +32,12 @@ public final class FileSearch {
   /// Every key ends with its sequence number and type.
   private static final int KEY_BYTES_MIN = 8;
 
-  private final List<String> forms;
+  /// The markers that have yet to be found, each with the hexadecimal form of RocksDB's log.
+  private final Map<String, String> wanted = new HashMap<>();
+
   private final byte[] block = new byte[BLOCK_BYTES_MAX];
 
-  private FileSearch(byte[] marker) {
-    // RocksDB's log shows keys in hexadecimal.
-    this.forms =
-        List.of(text(marker, 0, marker.length), HexFormat.of().withUpperCase().formatHex(marker));
-  }
+  private FileSearch() {}
 
   /// Prints the files under the first argument that contain the second.
   public static void main(String[] arguments) {
@@ -49,10 +51,27 @@ public final class FileSearch {
   /// Returns the files that contain a marker. Nodes may be running: the search starts again if a
   /// file goes, because its content may have moved.
   public static List<Path> filesContaining(Path directory, byte[] marker) {
-    var search = new FileSearch(marker);
+    var search = new FileSearch();
+    return filter(directory, file -> search.want(marker).isIn(file));
+  }
+
+  /// Returns those of some ASCII markers that no file contains, in one pass.
+  public static Set<String> missing(Path directory, List<String> markers) {
+    var search = new FileSearch();
+    markers.forEach(marker -> search.want(marker.getBytes(StandardCharsets.US_ASCII)));
+    var _ = filter(directory, search::isIn);
+    return search.wanted.keySet();
+  }
+
+  private FileSearch want(byte[] marker) {
+    wanted.put(text(marker, 0, marker.length), HexFormat.of().withUpperCase().formatHex(marker));
+    return this;
+  }
+
+  private static List<Path> filter(Path directory, Predicate<Path> found) {
     while (true) {
       try (Stream<Path> files = Files.walk(directory)) {
-        return files.filter(FileSearch::isData).filter(search::isIn).sorted().toList();
+        return files.filter(FileSearch::isData).filter(found).sorted().toList();
       } catch (UncheckedIOException e) {
         if (!(e.getCause() instanceof NoSuchFileException)) {
           throw e;
@@ -159,8 +178,12 @@ public final class FileSearch {
     return -1;
   }
 
+  /// Returns whether all markers have been found by now.
   private boolean matches(String content) {
-    return forms.stream().anyMatch(content::contains);
+    wanted
+        .entrySet()
+        .removeIf(forms -> content.contains(forms.getKey()) || content.contains(forms.getValue()));
+    return wanted.isEmpty();
   }
 
   private static String text(byte[] bytes, int offset, int length) {

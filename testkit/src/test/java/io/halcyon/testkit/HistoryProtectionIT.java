@@ -14,6 +14,7 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.proto.v1.EraseRequest;
 import io.halcyon.proto.v1.HistoryGrpc;
 import io.halcyon.proto.v1.ProtectHistoryRequest;
 import io.halcyon.proto.v1.RecordBackupRequest;
@@ -126,6 +127,10 @@ class HistoryProtectionIT {
         assertThatThrownBy(() -> alice.protectFeed("keys", ofKeys))
             .hasMessageContaining("permission denied");
         assertThatThrownBy(() -> history(cluster, login, stub -> stub.releaseHistory(release)))
+            .hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() ->
+                history(
+                    cluster, login, stub -> stub.erase(EraseRequest.getDefaultInstance()).next()))
             .hasMessageContaining("PERMISSION_DENIED");
         admin.releaseFeed("mine"); // another role's name
         history(cluster, cluster.endpoints().tls(), stub -> stub.releaseHistory(release));

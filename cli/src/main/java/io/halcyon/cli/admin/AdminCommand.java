@@ -47,6 +47,7 @@ public final class AdminCommand implements Runnable {
             new PlacementCommand(terminal),
             new ReplicationCommand(terminal),
             new HotCommand(terminal),
+            new EraseCommand(terminal),
             new CompareReplicasCommand(terminal),
             new UsersCommand(terminal))) {
       line.addSubcommand(command);

@@ -102,6 +102,11 @@ public final class NodeDirectory implements AutoCloseable {
     return root.resolve("outgoing");
   }
 
+  /// Returns where the files of damaged replicas are kept as evidence.
+  public Path damaged() {
+    return root.resolve("damaged");
+  }
+
   public Path root() {
     return root;
   }

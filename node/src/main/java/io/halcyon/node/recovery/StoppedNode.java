@@ -149,7 +149,7 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Carries out a cut of {@link #damagedLogs}; returns where the original files are kept.
   public Path cut(ShardId shard, LogCut cut) throws IOException {
-    Path damaged = directory.root().resolve("damaged");
+    Path damaged = directory.damaged();
     DurableFiles.createDirectories(damaged);
     Path originals = Files.createTempDirectory(damaged, shard + "-log-");
     DurableFiles.force(damaged);

@@ -99,6 +99,6 @@ final class Admittance {
     return new Failure.RetryWindowPassed(
         "the request id is older than the retry window of "
             + retryWindow
-            + "; read the keys to see whether it took effect, and check the client's clock");
+            + " or than an erasure; read the keys to see whether it took effect, and check the client's clock");
   }
 }

@@ -62,6 +62,7 @@ public final class Tenancy {
   /// Takes note of a record of the shard's metadata, as it is applied.
   void applied(byte[] name, byte[] value, ShardStore store) {
     purge.applied(name, value);
+    ReplicaErasure.applied(name, store);
     if (Arrays.equals(name, SESSION)) {
       ByteBuffer record = ByteBuffer.wrap(value);
       Session latest = new Session(record.getLong(), record.getInt());
@@ -86,6 +87,7 @@ public final class Tenancy {
     if (history != null) {
       applied(HISTORY, history, store);
     }
+    ReplicaErasure.restored(store);
   }
 
   /// Returns why records must not be written or removed, or null; asked in the proposer's turn.

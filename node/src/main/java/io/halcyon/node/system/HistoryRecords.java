@@ -44,6 +44,17 @@ public final class HistoryRecords {
           case RELEASE -> release(history, name(change.getRelease()));
           case BACKUP -> record(history, change.getBackup(), nowMillis);
           case FORGET -> forget(history, name(change.getForget()));
+          case ERASED_BEFORE -> erase(before, change.getErasedBefore(), nowMillis);
+          case ERASURE_REQUESTED ->
+              history.toBuilder()
+                  .setErasureRequested(
+                      Math.max(history.getErasureRequested(), change.getErasureRequested()))
+                  .build();
+          case ERASURE_COMPLETED ->
+              history.toBuilder()
+                  .setErasureCompleted(
+                      Math.max(history.getErasureCompleted(), change.getErasureCompleted()))
+                  .build();
           case KIND_NOT_SET -> history;
         };
     return with(before, after);
@@ -75,6 +86,16 @@ public final class HistoryRecords {
     requireRoom(others, wanted);
     return others.toBuilder()
         .addProtections(wanted.toBuilder().setName(name).setExpiresMillis(expires))
+        .build();
+  }
+
+  private static HistoryState erase(ClusterState state, long horizon, long nowMillis) {
+    if (protectedFrom(state, nowMillis) < horizon) {
+      throw new HalcyonException(new Failure.OutOfRange("a protection needs the history"));
+    }
+    HistoryState history = state.getHistory();
+    return history.toBuilder()
+        .setErasedBefore(Math.max(history.getErasedBefore(), horizon))
         .build();
   }
 

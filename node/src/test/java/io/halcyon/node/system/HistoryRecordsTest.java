@@ -128,4 +128,15 @@ class HistoryRecordsTest {
     assertThat(state.getHistory().getBackups(0).getPlace()).isEqualTo("/b3");
     assertThat(state.getHistory().getBackupsEvicted()).isEqualTo(3);
   }
+
+  @Test
+  void historyIsEitherProtectedOrErased() {
+    var erase = HistoryChange.newBuilder().setErasedBefore(hoursAgo(2));
+    protect("a", hoursAgo(3));
+    assertThatThrownBy(() -> change(erase)).hasMessageContaining("a protection needs");
+
+    protect("a", hoursAgo(2));
+    change(erase);
+    assertThatThrownBy(() -> protect("b", hoursAgo(3))).hasMessageContaining("was erased");
+  }
 }

@@ -5,9 +5,13 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.internal.v1.EraseRecordsRequest;
+import io.halcyon.proto.internal.v1.EraseRecordsResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
+import io.halcyon.proto.internal.v1.PurgeFilesRequest;
+import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -219,6 +223,23 @@ public final class ClusterAdmin {
                   .formatted(Levels.PLACEMENT)));
     }
     return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
+  }
+
+  /// Does one page of an erasure at a shard's leader.
+  public EraseRecordsResponse eraseRecords(EraseRecordsRequest request, Duration timeout) {
+    return retryingAtLeader(
+        request.getShard(),
+        timeout,
+        ELECTION_PAUSES_MAX,
+        (node, left) -> node.eraseRecords(request, left));
+  }
+
+  public PurgeFilesResponse purgeFiles(PurgeFilesRequest request, Duration timeout) {
+    String address = view.current().address(request.getNode());
+    if (address == null) {
+      throw new HalcyonException(new Failure.Unavailable("its address is not known"));
+    }
+    return nodes.at(address).purgeFiles(request, timeout);
   }
 
   private interface Order<R> {

@@ -1,8 +1,12 @@
 package io.halcyon.router.admin;
 
+import io.halcyon.proto.internal.v1.EraseRecordsRequest;
+import io.halcyon.proto.internal.v1.EraseRecordsResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
+import io.halcyon.proto.internal.v1.PurgeFilesRequest;
+import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -55,6 +59,10 @@ public interface NodeAdmin {
   CompareReplicasResponse compareReplicas(CompareReplicasRequest request, Duration timeout);
 
   ClusterState changeHistory(HistoryChange change, Duration timeout);
+
+  EraseRecordsResponse eraseRecords(EraseRecordsRequest request, Duration timeout);
+
+  PurgeFilesResponse purgeFiles(PurgeFilesRequest request, Duration timeout);
 
   /// Finds a node's service by its address.
   @FunctionalInterface

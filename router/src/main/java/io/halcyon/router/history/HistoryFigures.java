@@ -30,6 +30,13 @@ public record HistoryFigures(Supplier<HistoryState> history, PhysicalClock clock
     return ageOfNewest(BackupRecord::getContinuous);
   }
 
+  public double pendingErasureSeconds() {
+    HistoryState state = history.get();
+    return state.getErasureRequested() > state.getErasureCompleted()
+        ? ageSeconds(state.getErasureRequested())
+        : 0;
+  }
+
   private double ageOfNewest(Predicate<BackupRecord> which) {
     return ageSeconds(
         history.get().getBackupsList().stream()

@@ -4,8 +4,12 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.EraseRecordsRequest;
+import io.halcyon.proto.internal.v1.EraseRecordsResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.NodeHistoryGrpc;
+import io.halcyon.proto.internal.v1.PurgeFilesRequest;
+import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
@@ -105,6 +109,16 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
   @Override
   public ClusterState changeHistory(HistoryChange change, Duration timeout) {
     return call(NodeHistoryGrpc::newBlockingStub, timeout, stub -> stub.changeHistory(change));
+  }
+
+  @Override
+  public EraseRecordsResponse eraseRecords(EraseRecordsRequest request, Duration timeout) {
+    return call(NodeHistoryGrpc::newBlockingStub, timeout, stub -> stub.eraseRecords(request));
+  }
+
+  @Override
+  public PurgeFilesResponse purgeFiles(PurgeFilesRequest request, Duration timeout) {
+    return call(NodeHistoryGrpc::newBlockingStub, timeout, stub -> stub.purgeFiles(request));
   }
 
   private <R> R call(Duration timeout, Function<AdminGrpc.AdminBlockingStub, R> method) {

@@ -1,7 +1,12 @@
 package io.halcyon.router.rpc;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.EraseRequest;
+import io.halcyon.proto.v1.EraseResponse;
 import io.halcyon.proto.v1.ForgetBackupRequest;
 import io.halcyon.proto.v1.ForgetBackupResponse;
 import io.halcyon.proto.v1.GetHistoryRequest;
@@ -14,17 +19,23 @@ import io.halcyon.proto.v1.RecordBackupRequest;
 import io.halcyon.proto.v1.RecordBackupResponse;
 import io.halcyon.proto.v1.ReleaseHistoryRequest;
 import io.halcyon.proto.v1.ReleaseHistoryResponse;
-import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.erasure.Erasure;
+import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The public History service. Blocks: each call on a virtual thread of its own.
+/// The public History service. Calls arrive on event loops, and each gets a virtual thread.
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
-  private final ClusterAdmin admin;
+  private static final Logger log = LoggerFactory.getLogger(HistoryService.class);
+
+  private final Erasure.Services services;
   private final Duration timeout;
 
-  HistoryService(ClusterAdmin admin, Duration timeout) {
-    this.admin = admin;
+  HistoryService(Erasure.Services services, Duration timeout) {
+    this.services = services;
     this.timeout = timeout;
   }
 
@@ -77,11 +88,49 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
         _ -> ForgetBackupResponse.getDefaultInstance());
   }
 
+  @Override
+  public void erase(EraseRequest request, StreamObserver<EraseResponse> observer) {
+    try {
+      var erasure =
+          new Erasure(
+              services,
+              request,
+              Doorkeeper.caller(),
+              text -> observer.onNext(EraseResponse.newBuilder().setProgress(text).build()));
+      onCancel(observer, erasure::cancel);
+      serve(observer, () -> EraseResponse.newBuilder().setResult(erasure.run()).build());
+    } catch (HalcyonException e) {
+      observer.onError(Failures.exception(e.failure()));
+    }
+  }
+
   private <R> void change(
       HistoryChange.Builder change,
       StreamObserver<R> observer,
       Function<HistoryState, R> response) {
-    AdminService.answer(
-        observer, () -> response.apply(admin.changeHistory(change.build(), timeout).getHistory()));
+    onCancel(observer, () -> {});
+    serve(
+        observer,
+        () -> response.apply(services.admin().changeHistory(change.build(), timeout).getHistory()));
+  }
+
+  /// With a handler set, answering a call that the client has cancelled does not throw.
+  private static void onCancel(StreamObserver<?> observer, Runnable handler) {
+    if (observer instanceof ServerCallStreamObserver<?> call) {
+      call.setOnCancelHandler(handler);
+    }
+  }
+
+  private static <R> void serve(StreamObserver<R> observer, Supplier<R> work) {
+    Thread.ofVirtual()
+        .name("halcyon-history-call")
+        .start(() -> {
+          try {
+            AdminService.answer(observer, work);
+          } catch (RuntimeException e) {
+            log.atError().setCause(e).log("a call of the History service failed unexpectedly");
+            observer.onError(Failures.exception(new Failure.Internal(e.toString())));
+          }
+        });
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
+import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.kv.KvFront;
 import io.halcyon.router.lease.KeyOperations;
@@ -53,6 +54,7 @@ public final class RouterServer implements AutoCloseable {
       Exporter exporter,
       Loader loader,
       TableRestores tables,
+      Erasure.Services erasures,
       HlcExchange hlc,
       Access access,
       Room room,
@@ -111,7 +113,7 @@ public final class RouterServer implements AutoCloseable {
             .blocking(
                 new BackupService(services.exporter(), services.loader(), services.tables())
                     .bindService())
-            .blocking(new HistoryService(services.admin(), ADMIN_TIMEOUT).bindService())
+            .service(new HistoryService(services.erasures(), ADMIN_TIMEOUT).bindService())
             .frames(frames)
             .bounded(services.room(), services.incoming(), _ -> true)
             .start();

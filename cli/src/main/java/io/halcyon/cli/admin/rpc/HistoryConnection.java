@@ -1,10 +1,16 @@
 package io.halcyon.cli.admin.rpc;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.EraseRequest;
+import io.halcyon.proto.v1.EraseResponse;
+import io.halcyon.proto.v1.ErasureResult;
 import io.halcyon.proto.v1.ForgetBackupRequest;
 import io.halcyon.proto.v1.GetHistoryRequest;
 import io.halcyon.proto.v1.HistoryGrpc;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.proto.v1.ReleaseHistoryRequest;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Calls the History service of the first of several routers that answers.
@@ -27,6 +33,20 @@ public final class HistoryConnection {
 
   public void forget(String place) {
     call(stub -> stub.forgetBackup(ForgetBackupRequest.newBuilder().setPlace(place).build()));
+  }
+
+  /// Runs an erasure, without a deadline. If a router is lost, the next one starts it again.
+  public ErasureResult erase(EraseRequest request, Consumer<String> progress) {
+    return call(stub -> {
+      for (var responses = stub.withDeadline(null).erase(request); responses.hasNext(); ) {
+        EraseResponse response = responses.next();
+        if (response.hasResult()) {
+          return response.getResult();
+        }
+        progress.accept(response.getProgress());
+      }
+      throw new HalcyonException(new Failure.Internal("the erasure ended without a result"));
+    });
   }
 
   private <T> T call(Function<HistoryGrpc.HistoryBlockingStub, T> call) {

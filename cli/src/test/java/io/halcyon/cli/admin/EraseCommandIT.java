@@ -1,0 +1,77 @@
+package io.halcyon.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.cli.Run;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.HalcyonTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `halcyon admin erase` and `halcyon admin history`, with a backup and a stopped feed.
+@HalcyonTest(shards = 1)
+class EraseCommandIT {
+  private final EmbeddedCluster cluster;
+
+  @TempDir Path directory;
+
+  EraseCommandIT(EmbeddedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  private Run halcyon(String command, String... more) {
+    List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+    words.addAll(List.of(more));
+    words.add("--router=" + cluster.routerAddress());
+    return Run.halcyon(words);
+  }
+
+  private Run feed(String name) {
+    return halcyon(
+        "feed --prefix=k --until=now --resolved=50ms", "--to=" + directory.resolve(name));
+  }
+
+  @Test
+  void aStoppedFeedHoldsAnErasureBackUnlessItIsForced() throws IOException {
+    String backup = directory.toRealPath().resolve("monday").toString();
+    cluster.client().put("k", "v");
+    assertThat(halcyon("backup create", "--to=" + backup).code()).isZero();
+    assertThat(feed("stopped").code()).isZero();
+    cluster.client().delete("k");
+
+    Run refused = halcyon("admin erase --grace=1s --wait=1s");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err()).contains("the erasure is incomplete: 'feed ", "--force");
+    assertThat(feed("stopped").code()).as("its history is still there").isZero();
+
+    Run forced = halcyon("admin erase --grace=1s --force");
+    assertThat(forced.out())
+        .as(forced.err())
+        .contains("from 1 replicas", "Released 'feed ", backup);
+    assertThat(feed("stopped").err()).contains("erased", "initial scan");
+
+    assertThat(halcyon("admin history backups").out()).contains(backup);
+    assertThat(halcyon("admin history forget", backup).code()).isZero();
+    assertThat(halcyon("admin history backups").out()).doesNotContain(backup);
+  }
+
+  @Test
+  void aProtectionIsReleasedByItsListedName() {
+    assertThat(feed("retired").code()).isZero();
+    String listed = halcyon("admin history protections -o json").out();
+    String name = listed.replaceFirst("(?s).*\"(feed [^\"]*retired[^\"]*)\".*", "$1");
+
+    assertThat(halcyon("admin history release", name).code()).isZero();
+    assertThat(halcyon("admin history release", name).err()).contains("there is no protection");
+  }
+
+  @Test
+  void durationsOutOfBoundsAreRefused() {
+    assertThat(halcyon("admin erase --grace=0s").err()).contains("at least 1s");
+    assertThat(halcyon("admin erase --grace=2h").err()).contains("from 1s to 1h");
+  }
+}

@@ -1,0 +1,155 @@
+package io.halcyon.node;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.node.identity.NodeDirectory;
+import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.ReplicaErasure;
+import io.halcyon.proto.internal.v1.PurgeFilesResponse;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.StagedFiles;
+import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.ratis.RatisHost;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/// Purges a node's files for an erasure, and reports all that may still hold erased data. Stores
+/// are rewritten in the background, one at a time. The system shard has no user data.
+///
+/// Thread-safe; calls block.
+final class NodePurge {
+  private static final int OBSTACLES_MAX = 2;
+
+  private final NodeDirectory directory;
+  private final AtomicBoolean rewriting = new AtomicBoolean();
+
+  /// Why the last rewrite of each store has failed.
+  private final Map<ShardId, String> failures = new ConcurrentHashMap<>();
+
+  NodePurge(NodeDirectory directory) {
+    this.directory = directory;
+  }
+
+  PurgeFilesResponse advance(ActiveNode node, long generation) {
+    var response = PurgeFilesResponse.newBuilder();
+    List<String> obstacles = new ArrayList<>();
+    List<ShardStore> due = new ArrayList<>();
+    Set<ShardId> open = new HashSet<>(Set.of(ShardId.SYSTEM));
+    for (Replica replica : node.replicas().all()) {
+      if (!open.add(replica.shard())) {
+        continue;
+      }
+      try {
+        ShardStore store = replica.store();
+        new ReplicaErasure(replica).announce(generation);
+        obstacle(node.raft(), store, generation, due)
+            .ifPresentOrElse(
+                why -> obstacles.add(replica.shard() + ": " + why),
+                () -> response.putStores(replica.shard().value(), store.filePurge().storeId()));
+      } catch (HalcyonException | IOException | UncheckedIOException e) {
+        obstacles.add(replica.shard() + ": " + e.getMessage());
+      }
+    }
+    if (!due.isEmpty() && rewriting.compareAndSet(false, true)) {
+      // A native call of minutes must not hold the carrier of a virtual thread.
+      Thread.ofPlatform().daemon().name("halcyon-erasure").start(() -> rewrite(due));
+    }
+    otherFiles(node, open, obstacles);
+    return response
+        .addAllObstacles(obstacles.stream().limit(OBSTACLES_MAX).toList())
+        .setWorking(Lists.any(due, store -> !failures.containsKey(store.shard())))
+        .build();
+  }
+
+  /// Returns what a replica has yet to do, and adds its store to `due` if that is to be rewritten.
+  private Optional<String> obstacle(
+      RatisHost raft, ShardStore store, long generation, List<ShardStore> due) throws IOException {
+    if (ReplicaErasure.generation(store) < generation) {
+      return Optional.of("the replica has yet to apply the erasure");
+    }
+    boolean logErased = raft.eraseLog(store.shard(), generation);
+    if (store.filePurge().generation() < generation) {
+      due.add(store);
+      return Optional.of(failures.getOrDefault(store.shard(), "the store is being rewritten"));
+    }
+    return logErased ? Optional.empty() : Optional.of("the Raft log is being purged");
+  }
+
+  private void rewrite(List<ShardStore> stores) {
+    try {
+      stores.forEach(this::rewrite);
+    } finally {
+      rewriting.set(false);
+    }
+  }
+
+  private void rewrite(ShardStore store) {
+    try {
+      long generation = ReplicaErasure.generation(store);
+      if (store.filePurge().generation() < generation) {
+        store.filePurge().run(generation);
+      }
+      failures.remove(store.shard());
+    } catch (RuntimeException e) {
+      // The thread's outermost loop; the erasure shows it to the operator.
+      failures.put(store.shard(), "the store was not rewritten: " + e);
+    }
+  }
+
+  /// Anything that does not belong to an open replica counts, whatever has left it there.
+  private void otherFiles(ActiveNode node, Set<ShardId> open, List<String> obstacles) {
+    try {
+      node.repairs()
+          .running()
+          .forEach(shard -> obstacles.add(shard + ": the replica is being repaired"));
+      node.raft().existing().stream()
+          .filter(shard -> !open.contains(shard))
+          .forEach(shard -> obstacles.add(shard + ": the replica has a log but is not open"));
+      for (Path path : list(directory.stores())) {
+        String name = path.getFileName().toString().replace(StagedFiles.SUFFIX, "");
+        if (ShardId.parse(name).filter(open::contains).isEmpty()
+            && !(Files.isDirectory(path) && list(path).isEmpty())) {
+          obstacles.add(path + " is a checkpoint, or belongs to no open replica");
+        }
+      }
+      list(directory.outgoing())
+          .forEach(path -> obstacles.add("the checkpoint " + path + " is being sent"));
+      if (obstacles.isEmpty()) {
+        // Not earlier: until its replica is rebuilt, a damaged copy may be needed.
+        delete(directory.damaged());
+        delete(node.raft().removedLogs());
+      }
+    } catch (IOException | UncheckedIOException e) {
+      obstacles.add("the data directory cannot be checked: " + e);
+    }
+  }
+
+  private static void delete(Path tree) throws IOException {
+    if (Files.exists(tree)) {
+      StoreHome.deleteTree(tree);
+      DurableFiles.force(tree.resolveSibling("."));
+    }
+  }
+
+  private static List<Path> list(Path parent) throws IOException {
+    try (Stream<Path> children = Files.list(parent)) {
+      return children.toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package io.halcyon.node.replica;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.ring.TokenSet;
+import io.halcyon.proto.internal.v1.EraseRecordsRequest;
+import io.halcyon.proto.internal.v1.EraseRecordsResponse;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.transaction.ErasurePage;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// A shard's replicated part of an erasure (docs/internals/erasure.md). Everything goes through the
+/// log, so replicas stay equal and a new leader continues at the same cursor.
+///
+/// Thread-safe. Calls block, and may throw {@link HalcyonException}.
+public final class ReplicaErasure {
+  /// Each replica deletes its old buckets when this is set, so that no token move copies them
+  /// later.
+  private static final byte[] SWEPT = "swept".getBytes(StandardCharsets.UTF_8);
+
+  /// The generation of the last erasure. The log has all of its removals before it.
+  private static final byte[] GENERATION = "erasure".getBytes(StandardCharsets.UTF_8);
+
+  private static final int COMMIT_SECONDS_MAX = 15;
+  private static final byte[] ERASED_RESPONSE =
+      new RememberedOutcome(
+              0,
+              new Evaluator.Result(
+                  new byte[0], new Failure.RetryWindowPassed("the response was erased")))
+          .answer();
+
+  private final Replica replica;
+
+  public ReplicaErasure(Replica replica) {
+    this.replica = replica;
+  }
+
+  /// Notes a metadata record; called by the thread that applies.
+  static void applied(byte[] name, ShardStore store) {
+    if (Arrays.equals(name, SWEPT)) {
+      store.erasable().deleteOldBuckets();
+    }
+  }
+
+  /// Notes a store that was opened: it may have been flushed just before {@link #applied}.
+  static void restored(ShardStore store) {
+    if (store.meta(SWEPT) != null) {
+      store.erasable().deleteOldBuckets();
+    }
+  }
+
+  /// Does one page of a step, at the leader.
+  ///
+  /// @param retryWindowStart older outcomes may have been dropped by some replicas only, so the
+  ///   deduplication horizon is raised that far too
+  public EraseRecordsResponse step(EraseRecordsRequest request, long retryWindowStart) {
+    // Proves that the store has everything that was committed before the call.
+    commit(replica.own().confirm());
+    ShardStore store = replica.store();
+    var page = new ErasurePage(store, request.getHorizon());
+    long millis = HlcTimestamp.millisOf(request.getHorizon());
+    var response = EraseRecordsResponse.newBuilder();
+    byte[] cursor = request.getCursor().toByteArray();
+    if (!replica.tenancy().purge().tokens().isEmpty()) {
+      return response.setObstacle("the other half of a split is being purged").build();
+    }
+    switch (request.getStep()) {
+      case SURVEY -> {
+        cursor = page.survey(cursor);
+        if (!store.expired(millis, 1, replica::owns).isEmpty()) {
+          response.setObstacle("expired keys are being deleted");
+        }
+      }
+      case FENCE -> {
+        if (cursor.length == 0) {
+          refuseRequestsBefore(
+              Math.max(millis, Math.min(retryWindowStart, replica.protectedRequestsFrom())));
+        }
+        cursor = page.intents(cursor);
+        if (page.hasOldIntents()) {
+          response.setObstacle("an earlier transaction has unresolved intents");
+        }
+      }
+      case SWEEP -> cursor = sweep(store, page, cursor, request.getHorizon());
+      case STEP_UNSPECIFIED, UNRECOGNIZED ->
+          throw new HalcyonException(new Failure.Invalid("unknown step of an erasure"));
+    }
+    return response
+        .setCursor(ByteString.copyFrom(cursor))
+        .setNewestMillis(Math.max(page.newestMillis(), HlcTimestamp.millisOf(store.maxTimestamp())))
+        .build();
+  }
+
+  /// In an entry of its own, so that no intent of an older request can follow it.
+  private void refuseRequestsBefore(long millis) {
+    commit(
+        replica
+            .own()
+            .rule((_, entry) -> {
+              entry.forgetBefore(millis);
+              return null;
+            }));
+  }
+
+  private byte[] sweep(ShardStore store, ErasurePage page, byte[] cursor, long horizon) {
+    EntryWriter removals = new EntryWriter().begin(0);
+    byte[] next =
+        page.sweep(
+            cursor,
+            stored -> BoundAnswer.encode(BoundAnswer.binding(stored), ERASED_RESPONSE),
+            removals);
+    if (next.length == 0) {
+      removals.meta(SWEPT, new byte[] {1});
+    }
+    // Reads are refused before anything goes. What this replica has collected is missing from the
+    // page, so the others must collect as far.
+    EntryWriter refusal = new EntryWriter().begin(0);
+    Tenancy.refuseReadsBelow(Math.max(horizon, store.gcHorizon()), refusal);
+    replicate(refusal);
+    replicate(removals);
+    return next;
+  }
+
+  private void replicate(EntryWriter effects) {
+    if (effects.count() > 0) {
+      commit(replica.own().purge(TokenSet.EMPTY, effects.finish(0, 0)));
+    }
+  }
+
+  /// Returns the generation that a store has applied; 0 if none.
+  public static long generation(ShardStore store) {
+    byte[] stored = store.meta(GENERATION);
+    return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+  }
+
+  /// Proposes a generation if this replica leads, without waiting. Repeating it gives sealed logs
+  /// the entry that starts their next segment.
+  public void announce(long generation) {
+    if (replica.leading()) {
+      long newest = Math.max(generation, generation(replica.store()));
+      var _ =
+          replica
+              .own()
+              .putMeta(GENERATION, ByteBuffer.allocate(Long.BYTES).putLong(newest).array());
+    }
+  }
+
+  private void commit(CompletableFuture<Boolean> entry) {
+    if (!entry.completeOnTimeout(false, COMMIT_SECONDS_MAX, TimeUnit.SECONDS).join()) {
+      throw new HalcyonException(replica.notLeader());
+    }
+  }
+}

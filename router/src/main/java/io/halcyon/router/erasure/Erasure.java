@@ -1,0 +1,218 @@
+package io.halcyon.router.erasure;
+
+import io.halcyon.core.config.DurationText;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.EraseRecordsRequest;
+import io.halcyon.proto.internal.v1.EraseRecordsRequest.Step;
+import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.BackupRecord;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.EraseRequest;
+import io.halcyon.proto.v1.ErasureResult;
+import io.halcyon.proto.v1.HistoryHold;
+import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.proto.v1.HistoryState;
+import io.halcyon.router.access.Caller;
+import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.sql.engine.SqlErasure;
+import io.halcyon.sql.engine.StoredEngine;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/// One run of `halcyon admin erase`; docs/internals/erasure.md explains its steps. Each leaves the
+/// cluster consistent, so a run may stop anywhere, and runs may overlap.
+///
+/// Owned by one thread, except for {@link #cancel}.
+public final class Erasure {
+  private static final Logger audit = LoggerFactory.getLogger("halcyon.audit");
+  private static final int REASON_CHARS_MAX = 1_000;
+
+  /// What every erasure of a router uses.
+  public record Services(ClusterAdmin admin, StoredEngine engine, PhysicalClock clock) {}
+
+  private final StoredEngine engine;
+  private final PhysicalClock clock;
+  private final ClusterSteps cluster;
+  private final EraseRequest request;
+  private final Caller caller;
+  private final Duration grace;
+  private final Waiter waiter;
+  private final CountDownLatch cancelled = new CountDownLatch(1);
+  private final Set<String> released = new TreeSet<>();
+
+  /// @throws HalcyonException with `Invalid` if the request is out of bounds
+  public Erasure(
+      Services services, EraseRequest request, Caller caller, Consumer<String> progress) {
+    if (request.getReason().length() > REASON_CHARS_MAX) {
+      throw new HalcyonException(
+          new Failure.Invalid("the reason has more than " + REASON_CHARS_MAX + " characters"));
+    }
+    this.engine = services.engine();
+    this.clock = services.clock();
+    this.cluster = new ClusterSteps(services.admin());
+    this.request = request;
+    this.caller = caller;
+    this.grace =
+        duration("grace", request.getGraceMillis(), Duration.ofMinutes(1), Duration.ofHours(1));
+    Duration wait =
+        duration("wait", request.getWaitMillis(), Duration.ofMinutes(15), Duration.ofDays(7));
+    this.waiter = new Waiter(clock, wait, progress, cancelled);
+  }
+
+  private static Duration duration(String name, long millis, Duration usual, Duration most) {
+    if (millis != 0 && (millis < 1_000 || millis > most.toMillis())) {
+      throw new HalcyonException(
+          new Failure.Invalid(
+              "%s must be from 1s to %s".formatted(name, DurationText.format(most))));
+    }
+    return millis == 0 ? usual : Duration.ofMillis(millis);
+  }
+
+  /// Stops the run before its next step.
+  public void cancel() {
+    cancelled.countDown();
+  }
+
+  /// Blocks until every replica is purged.
+  ///
+  /// @throws HalcyonException if the erasure is incomplete
+  public ErasureResult run() {
+    // Without retries, so that too low a cluster version is refused at once.
+    var _ = cluster.state();
+    long requestedAt = waiter.call(engine::now);
+    auditLine(requestedAt).log("erasure started");
+    try {
+      ErasureResult result = erase(requestedAt);
+      auditLine(requestedAt)
+          .addKeyValue("replicas", result.getReplicas())
+          .addKeyValue(
+              "olderBackups", Lists.map(result.getOlderBackupsList(), BackupRecord::getPlace))
+          .addKeyValue("removedNodes", result.getRemovedNodesList())
+          .log("erasure completed");
+      return result;
+    } catch (RuntimeException e) {
+      auditLine(requestedAt).addKeyValue("problem", e.getMessage()).log("erasure failed");
+      throw e;
+    }
+  }
+
+  private LoggingEventBuilder auditLine(long requestedAt) {
+    return audit
+        .atInfo()
+        .addKeyValue("user", caller.name())
+        .addKeyValue("from", caller.from())
+        .addKeyValue("deletedBefore", Instant.ofEpochMilli(HlcTimestamp.millisOf(requestedAt)))
+        .addKeyValue("reason", request.getReason())
+        .addKeyValue("force", request.getForce())
+        .addKeyValue("released", List.copyOf(released));
+  }
+
+  private ErasureResult erase(long requestedAt) {
+    waiter.run(() -> cluster.change(HistoryChange.newBuilder().setErasureRequested(requestedAt)));
+    waiter.await(cluster::nodesDown);
+
+    var sql = new SqlErasure(engine, waiter);
+    waiter.await(() ->
+        obstacleIf(
+            sql.hasEarlierDrafts(),
+            "an earlier load, restore or schema change is running, or was abandoned in the last ten minutes"));
+    waiter.tell("refreshing statistics and other derived data");
+    sql.deleteCopies(requestedAt);
+
+    long horizon = chooseHorizon();
+    waiter.tell("giving requests in flight " + DurationText.format(grace) + " to finish");
+    waiter.pause(grace);
+    waiter.await(() -> giveUpHistory(horizon));
+
+    waiter.tell("removing old versions");
+    onShards(Step.FENCE, horizon);
+    onShards(Step.SWEEP, horizon);
+    sql.removeDropped(horizon);
+
+    waiter.tell("rewriting store files and purging Raft logs");
+    long generation = waiter.call(engine::now);
+    waiter.await(() -> cluster.purgeFiles(generation, waiter::progressed));
+
+    HistoryState history =
+        waiter.call(
+            () -> cluster.change(HistoryChange.newBuilder().setErasureCompleted(requestedAt)));
+    return ErasureResult.newBuilder()
+        .setDeletedBefore(requestedAt)
+        .setReplicas(cluster.purgedReplicas())
+        .setBackupsBefore(generation)
+        .addAllOlderBackups(
+            Lists.filter(
+                history.getBackupsList(), backup -> backup.getOldestTimestamp() < generation))
+        .setBackupsEvicted(history.getBackupsEvicted())
+        .addAllReleased(released)
+        .addAllRemovedNodes(cluster.removedNodes())
+        .build();
+  }
+
+  /// Returns a timestamp after every deletion and request id so far, once that time has come.
+  private long chooseHorizon() {
+    long now = waiter.call(engine::now);
+    onShards(Step.SURVEY, now);
+    long millis = Math.max(HlcTimestamp.millisOf(now), cluster.newestMillis()) + 1;
+    waiter.await(() ->
+        obstacleIf(
+            clock.millis() < millis,
+            "a clock that is ahead has dated a request " + Instant.ofEpochMilli(millis)));
+    return HlcTimestamp.packMillis(millis);
+  }
+
+  /// Records the horizon once nothing needs older history, so that nothing can protect that later.
+  private List<String> giveUpHistory(long horizon) {
+    ClusterState state = cluster.state();
+    List<String> obstacles = new ArrayList<>();
+    for (HistoryProtection protection : state.getHistory().getProtectionsList()) {
+      if (protection.getTimestamp() >= horizon || protection.getExpiresMillis() <= clock.millis()) {
+        continue;
+      }
+      if (request.getForce()) {
+        released.add(protection.getName());
+        var _ = cluster.change(HistoryChange.newBuilder().setRelease(protection.getName()));
+      } else {
+        obstacles.add(
+            "'%s' protects older history (run that backup or feed now, or use --force)"
+                .formatted(protection.getName()));
+      }
+    }
+    for (HistoryHold hold : state.getHoldsList()) {
+      boolean olderRequest =
+          hold.getRequestMillis() > 0 && hold.getRequestMillis() < HlcTimestamp.millisOf(horizon);
+      if (!request.getForce() && (hold.getTimestamp() < horizon || olderRequest)) {
+        obstacles.add(
+            "router %s holds older history for a transaction, backup or feed (--force fails it)"
+                .formatted(hold.getHolder()));
+      }
+    }
+    if (obstacles.isEmpty()) {
+      var _ = cluster.change(HistoryChange.newBuilder().setErasedBefore(horizon));
+    }
+    return obstacles;
+  }
+
+  private void onShards(Step step, long horizon) {
+    waiter.await(() ->
+        cluster.onShards(
+            EraseRecordsRequest.newBuilder().setStep(step).setHorizon(horizon).build()));
+  }
+
+  private static List<String> obstacleIf(boolean present, String obstacle) {
+    return present ? List.of(obstacle) : List.of();
+  }
+}
