@@ -28,6 +28,7 @@ final class TxnScene {
   private final double dawdling;
   private boolean moving;
   private boolean impatient;
+  private boolean erasing;
   private boolean spilling;
   private boolean oneRoundReads;
   private boolean inserting;
@@ -109,6 +110,15 @@ final class TxnScene {
   /// From now on sessions give up at any moment, and transactions have little time.
   void losePatience() {
     impatient = true;
+  }
+
+  /// From now on erasures run: see {@link TxnErasure}.
+  void erase() {
+    erasing = true;
+  }
+
+  boolean erasing() {
+    return erasing;
   }
 
   /// From now on routers spill writes between any two statements.

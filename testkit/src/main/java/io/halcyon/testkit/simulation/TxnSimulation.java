@@ -277,6 +277,18 @@ public final class TxnSimulation {
     return run(seed, weakenings, true, manner, tracing);
   }
 
+  /// Runs one seed with erasures; with every third keys move, with every fourth sessions are
+  /// impatient.
+  public static Result runErasing(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner = TxnScene::erase;
+    return run(
+        seed,
+        weakenings,
+        seed % 3 == 0,
+        seed % 4 == 0 ? manner.andThen(TxnScene::losePatience) : manner,
+        tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();
@@ -289,6 +301,9 @@ public final class TxnSimulation {
     unsettle();
     if (scene.moving()) {
       moveKeys();
+    }
+    if (scene.erasing()) {
+      new TxnErasure(world, scene, process).start();
     }
     int count = scheduler.random().nextInt(2, CLIENTS_MAX + 1);
     for (int i = 1; i <= count; i++) {

@@ -85,6 +85,13 @@ final class TxnState implements ShardState {
     }
   }
 
+  /// Returns the transactions that have a commit record.
+  Stream<TxnRef> committed() {
+    return anchors.entrySet().stream()
+        .filter(anchor -> records.get(anchor.getKey()) instanceof TxnOutcome.Committed)
+        .map(anchor -> new TxnRef(anchor.getKey(), anchor.getValue()));
+  }
+
   /// All that belongs to some keys.
   record Part(
       Set<Key> keys,

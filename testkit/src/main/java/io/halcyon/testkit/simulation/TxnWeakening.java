@@ -150,6 +150,12 @@ public enum TxnWeakening {
   /// A commit whose keys were separated is prepared without asking whether it was decided.
   REGROUP_WITHOUT_STATUS,
 
+  /// An erasure removes commit records while older transactions can still prepare.
+  ERASE_WITHOUT_FENCE,
+
+  /// An erasure removes commit records without waiting for older intents.
+  ERASE_DESPITE_INTENTS,
+
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -205,6 +211,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns asynchronous reads or paging.
   public boolean ofSlowDisks() {
     return compareTo(READ_WITHOUT_SNAPSHOT) >= 0 && compareTo(EARLIER_INTENTS_NOT_INDEXED) <= 0;
+  }
+
+  /// Returns whether it concerns erasures.
+  public boolean ofErasure() {
+    return this == ERASE_WITHOUT_FENCE || this == ERASE_DESPITE_INTENTS;
   }
 
   /// Returns whether it concerns shard splits.

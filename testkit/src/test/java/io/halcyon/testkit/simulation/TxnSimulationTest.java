@@ -159,6 +159,15 @@ class TxnSimulationTest {
   }
 
   @Test
+  void erasuresLoseNoCommit() {
+    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+      assertThat(TxnSimulation.runErasing(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runErasing(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void transactionsGoOnAcrossASplit() {
     for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
       assertThat(TxnSimulation.runSplitting(seed, Set.of(), false).violation())

@@ -43,6 +43,9 @@ class TxnWeakeningTest {
     if (weakening.ofSplits()) {
       return TxnSimulation.runSplitting(seed, weakenings, false);
     }
+    if (weakening.ofErasure()) {
+      return TxnSimulation.runErasing(seed, weakenings, false);
+    }
     if (weakening.ofHandover()) {
       return TxnSimulation.runHandingOver(seed, weakenings, false);
     }
