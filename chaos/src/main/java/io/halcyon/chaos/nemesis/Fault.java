@@ -144,6 +144,9 @@ public sealed interface Fault {
   /// @param up whether to raise it first, if the cluster has the nodes
   record Replication(boolean up, ServerId killed, Duration after, Duration down) implements Fault {}
 
+  /// Erases all deleted data; a node is killed meanwhile.
+  record Erase(ServerId killed, Duration after, Duration down) implements Fault {}
+
   /// Splits a data shard, and kills nodes once the split has begun.
   ///
   /// @param choice which shard: a number of any size
@@ -265,6 +268,7 @@ public sealed interface Fault {
       case Replication f ->
           "change and restore the replication factor, kill -9 %s after %s"
               .formatted(f.killed(), seconds(f.after()));
+      case Erase f -> "erase, kill -9 %s after %s".formatted(f.killed(), seconds(f.after()));
       case Split f ->
           "split, kill -9 of a %s after %d ms"
               .formatted(

@@ -81,6 +81,9 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// About as long as a split takes, so that kills hit each of its steps.
   private static final int SPLIT_MILLIS = 600;
 
+  /// The same for the steps of an erasure that follow its grace period.
+  private static final int ERASURE_MILLIS = 8_000;
+
   /// A fault that is to come.
   public record Planned(NemesisKind kind, Fault fault) {}
 
@@ -193,6 +196,11 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case TRANSFER -> new Fault.Transfer(any(nodes));
       case BACKUP -> new Fault.Backup();
       case RESHARD -> new Fault.Reshard(any(nodes), cut(), down());
+      case ERASE ->
+          new Fault.Erase(
+              any(nodes),
+              Operator.ERASURE_GRACE.plusMillis(random.nextInt(ERASURE_MILLIS)),
+              down());
       case SPLIT -> split();
       case REPLICATION -> new Fault.Replication(random.nextBoolean(), any(nodes), down(), down());
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());

@@ -255,6 +255,7 @@ public final class Nemesis {
         kill(List.of(reshard.killed()), reshard.down());
         finished(change);
       }
+      case Fault.Erase erase -> erase(erase);
       case Fault.Split split -> split(split);
       case Fault.Replication change -> changeReplication(change);
       case Fault.Roll roll -> {
@@ -295,6 +296,15 @@ public final class Nemesis {
             .forEach(node -> cluster.machine(node).slowNetwork(Duration.ZERO, Duration.ZERO));
       }
     }
+  }
+
+  private void erase(Fault.Erase erase) throws InterruptedException {
+    cluster.awaitReady(patience);
+    CompletableFuture<Void> command =
+        CompletableFuture.runAsync(operator::erase, Thread::startVirtualThread);
+    elapse(erase.after());
+    kill(List.of(erase.killed()), erase.down());
+    finished(command);
   }
 
   private void split(Fault.Split split) throws InterruptedException {

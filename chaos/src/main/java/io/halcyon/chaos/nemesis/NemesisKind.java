@@ -60,6 +60,7 @@ public enum NemesisKind {
       "operation",
       3,
       "the replication factor changes and is restored, and a node is killed meanwhile"),
+  ERASE("erase", "operation", 3, "deleted data is erased, and a node killed meanwhile"),
   ISOLATE("isolate", "partition", 2, "one node is cut off from all other servers, routers too"),
   MAJORITY(
       "majority", "partition", 3, "nodes and routers are split into a majority and a minority"),

@@ -24,6 +24,10 @@ final class Operator {
   private static final Pattern SHARD = Pattern.compile("\\{\"shard\":\"(s[1-9]\\d*)\"");
 
   private static final int REPLICATION = 3;
+
+  /// Longer than the workloads' transactions take, and than their feeds lag.
+  static final Duration ERASURE_GRACE = Duration.ofSeconds(20);
+
   private static final int TRANSFER_TRIES = 5;
   private static final Duration TRANSFER_PAUSE = Duration.ofSeconds(1);
 
@@ -174,6 +178,19 @@ final class Operator {
 
   private Set<String> shards() {
     return SHARD.matcher(cluster()).results().map(shard -> shard.group(1)).collect(toSet());
+  }
+
+  /// Erases by force, because killed routers leave their holds behind for ten minutes. So they do
+  /// their unfinished loads, for which the command rightly refuses.
+  void erase() {
+    try {
+      cluster.operate(
+          "admin", "erase", "--force", "--grace=" + ERASURE_GRACE.toSeconds() + "s", wait);
+    } catch (IllegalStateException e) {
+      if (!String.valueOf(e.getMessage()).contains("incomplete: an earlier load")) {
+        throw e;
+      }
+    }
   }
 
   /// Takes a backup, and reads it again.
