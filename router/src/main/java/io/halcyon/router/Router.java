@@ -180,6 +180,7 @@ public final class Router implements AutoCloseable {
     gauges(metrics, room);
     Dispatcher dispatcher =
         new Dispatcher(view, connections, room, loops.next(), clock, config.retry(), metrics);
+    dispatcher.locatedAt(config.labels());
     Transactions transactions =
         new Transactions(
             dispatcher,

@@ -12,6 +12,7 @@ import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.rpc.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Settings of a router, prefix `router`.
 ///
@@ -30,6 +31,7 @@ import java.util.List;
 /// @param console the console
 /// @param auditAccess whether it is written down who uses which data
 /// @param connectionAgeMax after which a gRPC client connects anew; zero for never
+/// @param labels where it is
 @Describe("The router.")
 public record RouterConfig(
     @Describe("Where the router listens.") ListenConfig listen,
@@ -56,7 +58,11 @@ public record RouterConfig(
     @Describe(
             "Approximate connection age after which a gRPC client reconnects, which spreads "
                 + "load to new routers. In-flight calls continue. 0 for no limit.")
-        Duration connectionAgeMax) {
+        Duration connectionAgeMax,
+    @Describe(
+            "Labels of the router, for instance region=eu. Bounded-staleness reads go to the replica "
+                + "whose node shares most of them.")
+        Map<String, String> labels) {
 
   private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
   public static final RouterConfig DEFAULT =
@@ -80,6 +86,7 @@ public record RouterConfig(
 
   public RouterConfig {
     contacts = List.copyOf(contacts);
+    labels = Map.copyOf(labels);
     if (contacts.isEmpty()) {
       throw new IllegalArgumentException("router.contacts must name at least one node");
     }
@@ -102,6 +109,42 @@ public record RouterConfig(
       throw new IllegalArgumentException(
           "router.connection-age-max must be 0 or at least 1s: " + connectionAgeMax);
     }
+  }
+
+  /// Makes settings without labels.
+  public RouterConfig(
+      ListenConfig listen,
+      TlsConfig tls,
+      List<String> contacts,
+      int connectionsPerNode,
+      Duration closeGrace,
+      RetryConfig retry,
+      AdmissionConfig admission,
+      KvConfig kv,
+      TransactionsConfig transactions,
+      WatchConfig watch,
+      SqlConfig sql,
+      PostgresConfig postgres,
+      ConsoleConfig console,
+      boolean auditAccess,
+      Duration connectionAgeMax) {
+    this(
+        listen,
+        tls,
+        contacts,
+        connectionsPerNode,
+        closeGrace,
+        retry,
+        admission,
+        kv,
+        transactions,
+        watch,
+        sql,
+        postgres,
+        console,
+        auditAccess,
+        connectionAgeMax,
+        Map.of());
   }
 
   /// Makes settings with the default age of connections.
@@ -155,7 +198,29 @@ public record RouterConfig(
         postgres,
         console,
         auditAccess,
-        age);
+        age,
+        labels);
+  }
+
+  /// Returns the same settings with other labels.
+  public RouterConfig withLabels(Map<String, String> others) {
+    return new RouterConfig(
+        listen,
+        tls,
+        contacts,
+        connectionsPerNode,
+        closeGrace,
+        retry,
+        admission,
+        kv,
+        transactions,
+        watch,
+        sql,
+        postgres,
+        console,
+        auditAccess,
+        connectionAgeMax,
+        others);
   }
 
   /// Returns the same settings with other contacts.
@@ -210,6 +275,7 @@ public record RouterConfig(
         newPostgres,
         newConsole,
         auditAccess,
-        connectionAgeMax);
+        connectionAgeMax,
+        labels);
   }
 }

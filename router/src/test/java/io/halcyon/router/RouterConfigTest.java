@@ -18,6 +18,7 @@ import io.halcyon.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RouterConfigTest {
@@ -38,6 +39,7 @@ class RouterConfigTest {
           connections-per-node: 2
           close-grace: 1s
           connection-age-max: 45s
+          labels: {region: eu}
           audit-access: true
           console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
@@ -143,7 +145,8 @@ class RouterConfigTest {
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),
                 true,
-                Duration.ofSeconds(45)));
+                Duration.ofSeconds(45),
+                Map.of("region", "eu")));
   }
 
   @Test

@@ -41,6 +41,11 @@ public final class Bodies {
     return body;
   }
 
+  /// Returns the body of a FOLLOWER_READ.
+  public static byte[] followerRead(int ageMillis, byte[] call) {
+    return ByteBuffer.allocate(Integer.BYTES + call.length).putInt(ageMillis).put(call).array();
+  }
+
   /// Returns the body of a BOUND_WRITE around the body of a write.
   public static byte[] bound(
       RequestBinding binding, OpKind kind, byte[] body, int offset, int length) {

@@ -22,9 +22,13 @@ public enum OpKind {
   TXN_CALL(6, true),
   /// Body: `binding (16) | kind (1) | body` of a PUT, DELETE or WRITE_CALL, whose outcome is stored
   /// with that binding; router to node only, from the level of bound request ids on.
-  BOUND_WRITE(7, true);
+  BOUND_WRITE(7, true),
+  /// Body: `age millis (4) | TxnCall` with a read, which any replica may serve if its timestamp is
+  /// closed there. The age alone asks the leader to keep timestamps of that age closed. Router to
+  /// node only, from cluster version 15.
+  FOLLOWER_READ(8, false);
 
-  private static final OpKind[] BY_CODE = new OpKind[8];
+  private static final OpKind[] BY_CODE = new OpKind[9];
 
   static {
     for (OpKind kind : values()) {

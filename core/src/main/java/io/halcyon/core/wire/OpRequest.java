@@ -49,6 +49,7 @@ public record OpRequest(
           case DELETE -> DELETE_HEADER;
           case READ_CALL, WRITE_CALL, TXN_CALL -> 0;
           case BOUND_WRITE -> BOUND_HEADER;
+          case FOLLOWER_READ -> Integer.BYTES;
         };
     if (bodyLength < least) {
       throw new MalformedFrameException(kind + " body of " + bodyLength + " bytes is too short");
@@ -94,7 +95,7 @@ public record OpRequest(
           case GET -> GET_HEADER;
           case PUT -> PUT_HEADER;
           case DELETE -> DELETE_HEADER;
-          case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
+          case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ ->
               throw new IllegalStateException("a call has no key");
         };
   }
@@ -105,7 +106,7 @@ public record OpRequest(
       case GET -> bodyLength - GET_HEADER;
       case PUT -> (short) SHORT.get(buffer, bodyOffset + PUT_HEADER - 2) & 0xFFFF;
       case DELETE -> bodyLength - DELETE_HEADER;
-      case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
+      case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ ->
           throw new IllegalStateException("a call has no key");
     };
   }
@@ -153,6 +154,24 @@ public record OpRequest(
         buffer,
         bodyOffset + BOUND_HEADER,
         bodyLength - BOUND_HEADER);
+  }
+
+  /// FOLLOWER_READ: how far behind the clock its sender takes snapshots.
+  public int snapshotAgeMillis() {
+    return (int) INT.get(buffer, bodyOffset);
+  }
+
+  /// FOLLOWER_READ: the TXN_CALL inside, whose body may be empty.
+  public OpRequest txnCall() {
+    return new OpRequest(
+        id,
+        OpKind.TXN_CALL,
+        shard,
+        epoch,
+        deadlineMillis,
+        buffer,
+        bodyOffset + Integer.BYTES,
+        bodyLength - Integer.BYTES);
   }
 
   /// Returns a copy of the body.

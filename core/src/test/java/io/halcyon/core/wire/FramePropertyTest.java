@@ -39,6 +39,7 @@ class FramePropertyTest {
                   bytes(random, 20), bytes(random, 50), random.nextLong(), requestId(random));
           case DELETE -> Bodies.delete(bytes(random, 20), requestId(random));
           case READ_CALL, WRITE_CALL, TXN_CALL -> bytes(random, 100);
+          case FOLLOWER_READ -> Bodies.followerRead(random.nextInt(), bytes(random, 100));
           case BOUND_WRITE ->
               Bodies.bound(
                   new RequestBinding(random.nextLong(), random.nextLong()),
@@ -177,7 +178,7 @@ class FramePropertyTest {
           assertThat(request.requestId()).isNotNull();
           assertThat(request.key().length).isEqualTo(request.keyLength());
         }
-        case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
+        case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ ->
             assertThatThrownBy(request::key).isInstanceOf(IllegalStateException.class);
       }
     }

@@ -228,7 +228,8 @@ sealed interface Command {
       case DELETE -> new Delete(request.requestId(), request.key());
       case WRITE_CALL -> parseCall(request);
       case BOUND_WRITE -> parse(request.unbound());
-      case GET, READ_CALL, TXN_CALL -> throw invalid(request.kind() + " is not a write");
+      case GET, READ_CALL, TXN_CALL, FOLLOWER_READ ->
+          throw invalid(request.kind() + " is not a write");
     };
   }
 

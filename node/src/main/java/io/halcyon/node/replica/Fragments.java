@@ -28,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 /// them, and nothing is evaluated. What is left is the same for all times, and is read without the
 /// participant. The intents of an ended bulk transaction are merged in instead ({@link
 /// MergedWalk}).
+///
+/// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent is in the
+/// way.
 ///
 /// Calls block on the store. Thread-safe.
 final class Fragments {
@@ -68,6 +73,9 @@ final class Fragments {
         replica.storeFailed(e.failure());
         // Another replica has the data undamaged.
         reply.fail(replica.notLeader());
+      } else if (request.getFollowerRead() && replica.leader() == null) {
+        // The leader reports the failure, unless it is this replica's alone.
+        reply.fail(replica.notLeader());
       } else {
         reply.fail(e.failure());
       }
@@ -85,6 +93,16 @@ final class Fragments {
         || readAt < 1) {
       throw failed(new Failure.Invalid("a fragment needs a range of stored keys and a timestamp"));
     }
+    if (request.getFollowerRead()) {
+      LeaderState leader = replica.leader();
+      if (leader == null) {
+        answerAsFollower(request, epoch, reply, deadlineNanos);
+        return;
+      }
+      if (replica.store().closedTs() < readAt) {
+        awaitEntriesInFlight(leader, deadlineNanos);
+      }
+    }
     Failure unleased = replica.admittance().unleased();
     if (unleased != null) {
       throw failed(unleased);
@@ -100,16 +118,7 @@ final class Fragments {
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
     requireCovered(readAt);
-    Wanted wanted =
-        new Wanted(
-            ownership,
-            request.getFirstsCount() == 0
-                ? null
-                : Rings.tokens(request.getFirstsList(), request.getLastsList()));
-    Evaluated evaluated = evaluate(request, wanted, deadlineNanos);
-    if (replica.ownership() != ownership) {
-      throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
-    }
+    Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
     if (!reply.reserve(evaluated.answer.length)) {
       return;
     }
@@ -125,6 +134,49 @@ final class Fragments {
                     new Failure.Unavailable("the node lost its liveness lease during the read"));
               }
             });
+  }
+
+  private void answerAsFollower(
+      ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
+    long closed = FollowerReads.closed(replica, serving);
+    Ownership ownership = replica.ownership();
+    if (closed < request.getReadTimestamp() || ownership.checkRange(epoch) != null) {
+      throw failed(replica.notLeader());
+    }
+    Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
+    if (reply.reserve(evaluated.answer.length)) {
+      replica.metrics().followerRead();
+      reply.ok(evaluated.answer);
+    }
+  }
+
+  /// A follower may have served the transaction's read, and applied entries that this leader has
+  /// only proposed.
+  private void awaitEntriesInFlight(LeaderState leader, long deadlineNanos) {
+    InFlightEntry newest = leader.newest();
+    if (newest == null) {
+      return;
+    }
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    newest.whenDone(() -> done.complete(true));
+    if (!done.completeOnTimeout(false, deadlineNanos - serving.nowNanos(), TimeUnit.NANOSECONDS)
+            .join()
+        || replica.leader() != leader) {
+      throw failed(replica.notLeader());
+    }
+  }
+
+  private Evaluated evaluateOwned(
+      ShardFragmentRequest request, Ownership ownership, long deadlineNanos) {
+    TokenSet tokens =
+        request.getFirstsCount() == 0
+            ? null
+            : Rings.tokens(request.getFirstsList(), request.getLastsList());
+    Evaluated evaluated = evaluate(request, new Wanted(ownership, tokens), deadlineNanos);
+    if (replica.ownership() != ownership) {
+      throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
+    }
+    return evaluated;
   }
 
   /// Rule C1. The leader that has served the transaction's read, and each after it, has a bound
@@ -156,6 +208,10 @@ final class Fragments {
       Walk walk = walk(from, to, readAt);
       List<ByteString> blocking = new ArrayList<>(walk.blocking);
       run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
+      if (!blocking.isEmpty() && replica.leader() == null) {
+        // Only the leader knows which transactions were pushed.
+        throw failed(replica.notLeader());
+      }
       if (!blocking.isEmpty()) {
         return new Evaluated(
             bytes(

@@ -76,7 +76,7 @@ final class HostedRequests {
   }
 
   /// Of a range that is owned in part, the other keys are passed over.
-  private static <T> @Nullable Failure spans(
+  static <T> @Nullable Failure spans(
       Ownership ownership, long epoch, List<T> parts, Function<T, Span> spanOf) {
     for (T part : parts) {
       Span span = spanOf.apply(part);

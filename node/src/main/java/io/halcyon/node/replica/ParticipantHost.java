@@ -426,7 +426,7 @@ final class ParticipantHost {
   /// greatest so promised. Behind, because what is closed pushes the transactions under way.
   long close() {
     boolean prompt = leader.closing.prompt(serving.nowNanos());
-    long lag = prompt ? Closing.PROMPT_LAG : Closing.LAG;
+    long lag = prompt ? Closing.PROMPT_LAG : leader.closing.lag();
     long wanted = Math.min(serving.clock().tick() - lag, serving.floor().floor());
     long closable = participant.closable(wanted);
     if (closable > closed) {

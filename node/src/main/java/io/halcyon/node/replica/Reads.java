@@ -197,7 +197,7 @@ final class Reads {
 
     private void readAsFollower() {
       ShardStore store = replica.store();
-      long closed = store.closedTs();
+      long closed = replica.closedTs();
       long wanted = query.readAt();
       if (wanted == 0 && query.maxStalenessMillis() > 0) {
         long oldest = serving.clock().physical().millis() - query.maxStalenessMillis();

@@ -72,6 +72,7 @@ public final class Replica {
   private final Listener listener;
   private final Proposer proposer;
   private final Reads reads;
+  private final FollowerReads followerReads;
   private final OwnWrites own;
   private final EntryOutcomes outcomes;
   private final Tenancy tenancy;
@@ -80,6 +81,7 @@ public final class Replica {
   private volatile @Nullable ReplicatedLog replicatedLog;
   private volatile @Nullable LeaderState leader;
   private volatile Ownership ownership;
+  private volatile @Nullable ShardStore restored;
   private final IntentPresence intents = new IntentPresence();
   private final Admittance admittance;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -105,6 +107,7 @@ public final class Replica {
     this.admittance = new Admittance(this, serving, config.retryWindow());
     this.proposer = new Proposer(this, serving, config, evaluation);
     this.reads = new Reads(this, serving, evaluation, config.queuedOpsMax());
+    this.followerReads = new FollowerReads(this, serving, evaluation, config.queuedOpsMax());
     this.own = new OwnWrites(this, serving);
     this.outcomes = new EntryOutcomes(this, serving);
   }
@@ -163,6 +166,11 @@ public final class Replica {
     } catch (HalcyonException e) {
       reply.fail(e.failure());
     }
+  }
+
+  /// Answers a FOLLOWER_READ; {@link #flush} follows.
+  public void followerRead(OpRequest request, Reply reply) {
+    followerReads.serve(request, reply);
   }
 
   /// Queues a call for the participant.
@@ -373,6 +381,18 @@ public final class Replica {
 
   void led(@Nullable LeaderState state) {
     leader = state;
+  }
+
+  /// Says that the ownership and the presence of intents are those of a store now.
+  void restored(ShardStore store) {
+    restored = store;
+  }
+
+  /// Returns the applied closed timestamp; 0 while a snapshot has replaced the store, but not yet
+  /// what this replica knows about it.
+  long closedTs() {
+    ShardStore store = store();
+    return store == restored ? store.closedTs() : 0;
   }
 
   void owns(Ownership owned) {

@@ -92,6 +92,7 @@ final class ReplicaEvents implements LogListener {
             : Ownership.parse(replica.shard(), record, replica.heat()));
     replica.intents().arrived();
     replica.intents().recheck(() -> holdsIntents(opened));
+    replica.restored(opened);
     listener.storeReached(replica.shard(), opened, replica.ownedEpoch());
   }
 

@@ -84,6 +84,10 @@ final class ShardFrames implements FrameHandler {
         replica.write(request, reply);
         touch(replica);
       }
+      case FOLLOWER_READ -> {
+        replica.followerRead(request, reply);
+        touch(replica);
+      }
       case TXN_CALL -> {
         replica.transact(request, reply);
         touch(replica);

@@ -155,13 +155,17 @@ public final class BulkAccess {
   /// @param part the distribution part of all keys in it, so that one shard is asked; null to ask
   ///   all
   /// @param readAt a timestamp at which a transaction has read the range
-  public record Range(byte[] start, byte[] end, byte @Nullable [] part, long readAt) {
+  /// @param followerRead whether the nearest replica is asked first
+  public record Range(
+      byte[] start, byte[] end, byte @Nullable [] part, long readAt, boolean followerRead) {
     // Not compact: javac drops the annotation of an array parameter of a compact constructor.
-    public Range(byte[] start, byte[] end, byte @Nullable [] part, long readAt) {
+    public Range(
+        byte[] start, byte[] end, byte @Nullable [] part, long readAt, boolean followerRead) {
       this.start = start;
       this.end = end;
       this.part = part;
       this.readAt = readAt;
+      this.followerRead = followerRead;
     }
   }
 

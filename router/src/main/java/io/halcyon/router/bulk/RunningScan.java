@@ -58,6 +58,7 @@ public final class RunningScan implements ShardScan {
   private final ShardCalls calls;
   private final ByteString end;
   private final long readAt;
+  private final boolean followerRead;
   private final ByteString fragment;
   private final TrafficMeter meter;
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
@@ -116,6 +117,7 @@ public final class RunningScan implements ShardScan {
     this.calls = calls;
     this.end = ByteString.copyFrom(range.end());
     this.readAt = range.readAt();
+    this.followerRead = range.followerRead();
     this.fragment = ByteString.copyFrom(fragment);
     shards.forEach(shard -> add(new Part(shard, map, null, ByteString.copyFrom(range.start()))));
     askAhead();
@@ -141,6 +143,7 @@ public final class RunningScan implements ShardScan {
             .setStart(part.start)
             .setEnd(end)
             .setReadTimestamp(readAt)
+            .setFollowerRead(followerRead)
             .setFragment(fragment);
     TokenSet tokens = part.tokens;
     for (int range = 0; tokens != null && range < tokens.size(); range++) {

@@ -56,6 +56,7 @@ public final class Dispatcher {
   private final DispatchEvents events;
   private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
   private volatile @Nullable Unblocker unblocker;
+  private volatile NearReplicas near = new NearReplicas(Map.of());
 
   /// @param timers the event loop
   public Dispatcher(
@@ -79,6 +80,11 @@ public final class Dispatcher {
   /// Says who clears transactions out of the way of single operations; they are waited for without.
   public void unblockBy(Unblocker clearing) {
     unblocker = clearing;
+  }
+
+  /// Says where this router is, by labels as nodes have them.
+  public void locatedAt(Map<String, String> labels) {
+    near = new NearReplicas(labels);
   }
 
   /// Sends an operation to the owner of a token, wherever the ring puts it at each try.
@@ -244,7 +250,7 @@ public final class Dispatcher {
 
   private long choose(Operation operation, ShardRoute route) {
     if (operation.anyReplica && operation.attempts == 0) {
-      return route.replicaAvoiding(backoff.spread(), view.current()::isDown);
+      return near.choose(view.current(), route, backoff.spread(), nowNanos());
     }
     long leader = route.leader();
     if (leader != 0) {
@@ -347,6 +353,14 @@ public final class Dispatcher {
   private void notLeader(Operation operation, Failure.NotLeader failure) {
     long hint = failure.leaderHint() == null ? 0 : failure.leaderHint().value();
     ShardRoute route = operation.route;
+    if (route != null
+        && operation.askedAnyReplica()
+        && route.leader() != 0
+        && route.leader() != operation.asked) {
+      // A follower that lags knows the leader no better than this router does.
+      again(operation, RetryCause.NOT_LEADER, failure);
+      return;
+    }
     if (route != null) {
       route.denied(operation.asked, hint);
     }
@@ -406,6 +420,9 @@ public final class Dispatcher {
 
   private void timedOut(Operation operation, Failure failure) {
     operation.timeouts++;
+    if (operation.askedAnyReplica()) {
+      near.timedOut(operation.asked, nowNanos());
+    }
     ShardRoute route = operation.route;
     if (route != null) {
       route.timedOut(operation.asked);

@@ -69,7 +69,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.large = kind.writes() && length > Room.SMALL_BYTES;
   }
 
-  /// Lets the first try go to any replica: for reads that may be stale.
+  /// Lets the first try go to the nearest replica: for reads that may be stale.
   public Operation fromAnyReplica() {
     anyReplica = true;
     return this;
@@ -108,6 +108,10 @@ public final class Operation implements FrameConnection.ReplyHandler {
     }
   }
 
+  boolean askedAnyReplica() {
+    return anyReplica && attempts == 1;
+  }
+
   void begin(Dispatcher owner) {
     dispatcher = owner;
   }
@@ -115,7 +119,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
   @Override
   public void reply(byte[] answer) {
     ShardRoute asking = route;
-    if (asking != null && !(anyReplica && attempts == 1)) {
+    if (asking != null && !askedAnyReplica()) {
       asking.confirmed(asked);
     }
     if (answer.length <= Room.SMALL_BYTES || owner().hasRoom(this, answer.length)) {

@@ -99,8 +99,10 @@ public final class ShardCalls {
             return share;
           }
         };
+    Operation operation =
+        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient().outOfTurn();
     dispatcher.sendToShard(
-        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient().outOfTurn(),
+        call.getShardFragment().getFollowerRead() ? operation.fromAnyReplica() : operation,
         shard,
         epoch);
     return answered;

@@ -63,7 +63,7 @@ public final class KvFront {
     switch (request.kind()) {
       case GET, PUT, DELETE -> submitPoint(request, guard, tracked);
       case READ_CALL, WRITE_CALL -> calls.submit(request, guard, tracked);
-      case TXN_CALL, BOUND_WRITE ->
+      case TXN_CALL, BOUND_WRITE, FOLLOWER_READ ->
           tracked.failed(new Failure.Invalid(request.kind() + " is not open to clients"));
     }
   }
@@ -109,7 +109,7 @@ public final class KvFront {
           request.ttlMillis() < 0
               ? new Failure.Invalid("a time to live must not be negative")
               : KvLimits.value(request.valueLength());
-      case DELETE, READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE -> null;
+      case DELETE, READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ -> null;
     };
   }
 
@@ -152,7 +152,7 @@ public final class KvFront {
             case PUT -> KvOperation.PUT;
             case DELETE -> KvOperation.DELETE;
             case READ_CALL -> KvOperation.MULTI_GET;
-            case WRITE_CALL, TXN_CALL, BOUND_WRITE -> KvOperation.BATCH;
+            case WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ -> KvOperation.BATCH;
           };
     }
 

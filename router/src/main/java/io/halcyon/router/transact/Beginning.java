@@ -103,8 +103,9 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     return timestamp;
   }
 
-  /// Leaders are asked, so nothing has to be stale; what is as old as it may be meets no writers.
-  private static long stale(long stalenessMillis, Transactions transactions) {
+  /// Returns the snapshot of an age; 0 for the present. What is as old as it may be meets no
+  /// writers.
+  static long stale(long stalenessMillis, Transactions transactions) {
     long most = transactions.config().stalenessMax().toMillis();
     long age = Math.min(stalenessMillis, most);
     return age == 0 ? 0 : HlcTimestamp.packMillis(transactions.clock().millis() - age);

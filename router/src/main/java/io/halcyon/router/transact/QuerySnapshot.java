@@ -45,6 +45,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private final int session = OpenSession.ofThread();
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private final long bornMillis;
+  private final int staleMillis;
   private boolean registered;
   // Whether a read keeps the snapshot from advancing.
   private boolean pinned;
@@ -54,12 +55,14 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private volatile boolean over;
   private volatile @Nullable StoredTransaction coordinated;
 
-  QuerySnapshot(Transactions transactions, BulkAccess bulk) {
+  /// @param staleMillis the age of its snapshot; 0 for the present
+  QuerySnapshot(Transactions transactions, BulkAccess bulk, int staleMillis) {
+    this.staleMillis = staleMillis;
     this.transactions = transactions;
     this.bulk = bulk;
     this.routing = new RingRouting(transactions.view());
     this.routing.ofSql();
-    this.reader = new SnapshotReader(routing);
+    this.reader = new SnapshotReader(routing, Beginning.stale(staleMillis, transactions));
     this.bornMillis = transactions.millis();
   }
 
@@ -147,7 +150,13 @@ final class QuerySnapshot implements ReadOnlySnapshot {
       }
       transactions
           .calls()
-          .send(send.shard(), routing.epoch(send.request()), send.request(), call, share);
+          .send(
+              send.shard(),
+              routing.epoch(send.request()),
+              send.request(),
+              call,
+              share,
+              staleMillis);
     }
     var _ =
         OpenSession.awaiting(
@@ -207,7 +216,8 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     }
   }
 
-  private synchronized StoredTransaction coordinated() {
+  /// Returns a full read-only transaction at the same snapshot.
+  synchronized StoredTransaction coordinated() {
     if (over) {
       throw new HalcyonException(Asker.rolledBack());
     }
@@ -226,11 +236,12 @@ final class QuerySnapshot implements ReadOnlySnapshot {
                 null,
                 isolation,
                 reader.readAt()),
-            new Origin("", "sql", isolation, true, session));
+            new Origin("", "sql", isolation, true, session, staleMillis));
     driver.nameless();
     driver.ofSql();
     driver.countIn(fanOut);
     var begun = new StoredTransaction(transactions, driver, bulk, OpenSession::shareOfThread);
+    begun.beganAt(reader.readAt());
     coordinated = begun;
     transactions.unregister(this);
     if (cancelled) {

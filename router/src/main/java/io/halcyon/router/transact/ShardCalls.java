@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -27,18 +28,27 @@ final class ShardCalls {
 
   private final Dispatcher dispatcher;
   private final long timeoutNanos;
+  private final ClosingRequests closing;
 
   ShardCalls(Dispatcher dispatcher, Duration timeout) {
     this.dispatcher = dispatcher;
+    this.closing = new ClosingRequests(dispatcher);
     this.timeoutNanos = timeout.toNanos();
   }
 
   void send(ShardId shard, long epoch, Request request, Reply reply) {
-    send(shard, epoch, request, reply, null);
+    send(shard, epoch, request, reply, null, 0);
   }
 
   /// @param share holds the room for rows that are answered
-  void send(ShardId shard, long epoch, Request request, Reply reply, @Nullable Share share) {
+  /// @param staleMillis see {@link Origin}; if positive, a read goes to the nearest replica first
+  void send(
+      ShardId shard,
+      long epoch,
+      Request request,
+      Reply reply,
+      @Nullable Share share,
+      int staleMillis) {
     byte[] body;
     try {
       body = TxnCodec.encode(request);
@@ -49,8 +59,18 @@ final class ShardCalls {
     long deadline = dispatcher.nowNanos() + timeoutNanos;
     boolean reads = request instanceof Request.Read || request instanceof Request.Lock;
     Decoding decoding = new Decoding(shard, reply, reads ? share : null);
-    Operation operation =
-        new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient();
+    Operation operation;
+    if (staleMillis > 0 && request instanceof Request.Read) {
+      closing.reading(shard, epoch, staleMillis);
+      byte[] read = Bodies.followerRead(staleMillis, body);
+      operation =
+          new Operation(OpKind.FOLLOWER_READ, read, 0, read.length, deadline, decoding)
+              .patient()
+              .fromAnyReplica();
+    } else {
+      operation =
+          new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient();
+    }
     dispatcher.sendToShard(reads ? operation.outOfTurn() : operation, shard.value(), epoch);
   }
 

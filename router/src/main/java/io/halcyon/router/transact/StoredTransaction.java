@@ -90,6 +90,11 @@ final class StoredTransaction implements StorageTransaction {
     this.coordinator = driver.coordinator();
   }
 
+  /// Says which snapshot its coordinator was given, before the first read.
+  void beganAt(long timestamp) {
+    readTimestamp = timestamp;
+  }
+
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
     Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
@@ -235,7 +240,12 @@ final class StoredTransaction implements StorageTransaction {
     KeyRange own = ranges.getFirst();
     RunningScan scan =
         bulk.scan(
-            new BulkAccess.Range(own.start(), own.toBefore(), own.part(), readTimestamp),
+            new BulkAccess.Range(
+                own.start(),
+                own.toBefore(),
+                own.part(),
+                readTimestamp,
+                driver.origin().staleMillis() > 0),
             fragment,
             meter == null ? new TrafficMeter() : meter,
             shares,

@@ -344,7 +344,8 @@ final class TransactionDriver {
             routing.epoch(send.request()),
             send.request(),
             meter == null ? reply : MeteredCalls.counted(send, reply, meter),
-            share);
+            share,
+            origin.staleMillis());
   }
 
   private void failedCall(Effect.Send send, Failure failure) {

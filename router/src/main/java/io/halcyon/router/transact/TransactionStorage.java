@@ -103,7 +103,22 @@ public final class TransactionStorage implements Storage {
   public StorageTransaction beginQuery() {
     awaitRouting();
     transactions.admit();
-    return new QuerySnapshot(transactions, bulk);
+    return new QuerySnapshot(transactions, bulk, 0);
+  }
+
+  /// The snapshot is half as old as it may be. The other half allows for commit timestamps that are
+  /// ahead of this router's clock.
+  @Override
+  public @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
+    awaitRouting();
+    long most = transactions.config().stalenessMax().toMillis();
+    int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);
+    if (ageMillis == 0 || bulk.level() < Levels.PLACEMENT) {
+      return null;
+    }
+    transactions.admit();
+    QuerySnapshot snapshot = new QuerySnapshot(transactions, bulk, ageMillis);
+    return oneQuery ? snapshot : snapshot.coordinated();
   }
 
   @Override

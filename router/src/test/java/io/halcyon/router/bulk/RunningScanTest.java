@@ -23,7 +23,7 @@ class RunningScanTest {
       byte[] end = {StoredKey.SQL + 1};
       try (RunningScan scan =
           access.scan(
-              new BulkAccess.Range(start, end, null, harness.cluster.now()),
+              new BulkAccess.Range(start, end, null, harness.cluster.now(), false),
               new byte[0],
               new TrafficMeter(),
               () -> null,

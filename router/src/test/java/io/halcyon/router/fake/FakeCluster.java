@@ -271,7 +271,8 @@ public final class FakeCluster {
                 return Bodies.deleteResult(at, existed);
               });
       case READ_CALL, WRITE_CALL -> call(shard, request);
-      case BOUND_WRITE -> throw new HalcyonException(new Failure.Unsupported("not at this level"));
+      case BOUND_WRITE, FOLLOWER_READ ->
+          throw new HalcyonException(new Failure.Unsupported("not at this level"));
       case TXN_CALL -> throw new HalcyonException(new Failure.Unsupported("no transactions here"));
     };
   }

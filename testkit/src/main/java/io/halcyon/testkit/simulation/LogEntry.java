@@ -60,6 +60,9 @@ record LogEntry(long term, Payload payload) {
     /// same entry.
     record Purged(Set<Key> keys, Effect along) implements Effect {}
 
+    /// Closes a timestamp.
+    record Closed(long timestamp) implements Effect {}
+
     /// Stores or removes saved locks.
     record Locks(LockHandover.Write write) implements Effect {}
 

@@ -66,6 +66,7 @@ final class SystemReplica implements RaftMember.Listener {
           Effect.Ruled _,
           Effect.Taken _,
           Effect.Locks _,
+          Effect.Closed _,
           Effect.Split _,
           Effect.Checkpoint _,
           Effect.Purged _ -> {}

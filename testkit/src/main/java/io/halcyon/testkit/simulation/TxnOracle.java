@@ -258,6 +258,11 @@ final class TxnOracle {
     return sequenceRequests.add(next.txn().id());
   }
 
+  /// A replica answers at a closed timestamp.
+  void readClosed(Set<Key> owned, Request.Read read, Response.Rows rows) {
+    answers.check(owned, read, rows);
+  }
+
   /// A query without a coordinator returns rows.
   void queried(List<Row> rows, long readAt) {
     rows.forEach(row -> answers.row(row, readAt, null));

@@ -64,6 +64,7 @@ final class TxnReplica implements RaftMember.Listener {
   private final TxnState state;
   private final TxnTenancy tenancy;
   private final TxnHandover handover;
+  private final TxnFollowerReads followerReads;
   private long appliedTerm;
   private @Nullable Leading leading;
   // The kind of request that is being evaluated, for the clauses that concern only one kind.
@@ -78,6 +79,7 @@ final class TxnReplica implements RaftMember.Listener {
     this.state = new TxnState(scene, scene.first().keysOf(raft.shard()));
     this.tenancy = new TxnTenancy(scene, node, raft, this);
     this.handover = new TxnHandover(world, scene, node, raft, this);
+    this.followerReads = new TxnFollowerReads(scene, node, this);
     node.every(scene.participants().tickMillis(), () -> step(new Input.Tick(), null));
   }
 
@@ -121,6 +123,8 @@ final class TxnReplica implements RaftMember.Listener {
       changes.changes().forEach(state::apply);
     } else if (effect instanceof LogEntry.Effect.Ruled ruled) {
       return tenancy.applied(ruled);
+    } else if (effect instanceof LogEntry.Effect.Closed closed) {
+      followerReads.applied(closed.timestamp());
     } else if (effect instanceof LogEntry.Effect.Taken taken) {
       state.take(taken.part());
     } else if (effect instanceof LogEntry.Effect.Locks locks) {
@@ -189,6 +193,14 @@ final class TxnReplica implements RaftMember.Listener {
   boolean leads() {
     Leading now = leading;
     return now != null && now.participant != null && node.serving();
+  }
+
+  /// Returns the participant if this leader may close a timestamp now; else null.
+  @Nullable Participant closing(long timestamp) {
+    Leading now = leading;
+    return now != null && leads() && !tenancy.busy() && bound.covers(now.term, timestamp)
+        ? now.participant
+        : null;
   }
 
   LogEntry.Payload payload(LogEntry.Effect effect) {

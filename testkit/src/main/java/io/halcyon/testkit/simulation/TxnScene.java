@@ -31,6 +31,7 @@ final class TxnScene {
   private boolean erasing;
   private boolean spilling;
   private boolean oneRoundReads;
+  private boolean followerReads;
   private boolean inserting;
   private boolean sequence;
   private boolean holding;
@@ -133,6 +134,15 @@ final class TxnScene {
   /// From now on reads are provisional, and many are index joins: see {@link TxnIndexReads}.
   void readInOneRound() {
     oneRoundReads = true;
+  }
+
+  /// From now on leaders close timestamps: see {@link TxnFollowerReads}.
+  void readAtFollowers() {
+    followerReads = true;
+  }
+
+  boolean followerReads() {
+    return followerReads;
   }
 
   boolean oneRoundReads() {

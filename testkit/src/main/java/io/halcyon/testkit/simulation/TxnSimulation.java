@@ -289,6 +289,30 @@ public final class TxnSimulation {
         tracing);
   }
 
+  /// Runs one seed in which all replicas are read at closed timestamps. Some seeds add moving keys,
+  /// a split, slow disks, deletions or spilled writes.
+  public static Result runReadingAtFollowers(
+      long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.readAtFollowers();
+          if (seed % 4 == 0) {
+            scene.handOver();
+            scene.beginUnsplit();
+          }
+          if (seed % 3 == 0) {
+            scene.slowDownDisks();
+          }
+          if (seed % 5 == 0) {
+            scene.insert();
+          }
+          if (seed % 7 == 0) {
+            scene.spill();
+          }
+        };
+    return run(seed, weakenings, seed % 2 == 0, manner, tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();

@@ -107,6 +107,12 @@ public enum TxnWeakening {
   KEY_CHANGES_PASS_KEY_SHARE,
   /// A `KEY_SHARED` lock is verified, but a key may then change below the commit timestamp.
   KEY_SHARE_NOT_PINNED,
+  /// A follower reads above its closed timestamp.
+  FOLLOWER_READS_UNCLOSED,
+  /// A follower passes over intents.
+  FOLLOWER_IGNORES_INTENTS,
+  /// A leader goes on writing below what it has closed.
+  CLOSED_WITHOUT_PROMISE,
   /// T2: a coordinator keeps a provisional answer that is newer than the snapshot.
   NEWER_ANSWER_KEPT,
   /// T2: a query without a coordinator does so.
@@ -191,6 +197,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns held rows, or the answers of patches.
   public boolean ofHeldRows() {
     return compareTo(SKIPPED_ROWS_REFRESHED) >= 0 && compareTo(PATCH_ANSWER_FORGOTTEN) <= 0;
+  }
+
+  /// Returns whether it concerns reads at closed timestamps.
+  public boolean ofFollowerReads() {
+    return compareTo(FOLLOWER_READS_UNCLOSED) >= 0 && compareTo(CLOSED_WITHOUT_PROMISE) <= 0;
   }
 
   /// Returns whether it concerns sequences.

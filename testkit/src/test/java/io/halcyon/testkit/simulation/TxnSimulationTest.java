@@ -196,6 +196,19 @@ class TxnSimulationTest {
     }
   }
 
+  @Test
+  void followersReadWhatWasCommittedAtClosedTimestamps() {
+    for (long seed : seeds(IMPATIENT / 5, FRESH / 20)) {
+      assertThat(TxnSimulation.runReadingAtFollowers(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed "
+                  + seed
+                  + "\n"
+                  + end(TxnSimulation.runReadingAtFollowers(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
   private static String end(TxnSimulation.Result result) {
     return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
   }

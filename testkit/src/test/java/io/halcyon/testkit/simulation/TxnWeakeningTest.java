@@ -40,6 +40,9 @@ class TxnWeakeningTest {
 
   private static TxnSimulation.Result run(long seed, TxnWeakening weakening) {
     Set<TxnWeakening> weakenings = EnumSet.of(weakening);
+    if (weakening.ofFollowerReads()) {
+      return TxnSimulation.runReadingAtFollowers(seed, weakenings, false);
+    }
     if (weakening.ofSplits()) {
       return TxnSimulation.runSplitting(seed, weakenings, false);
     }

@@ -31,6 +31,12 @@ public final class SnapshotReader {
   private volatile long readAt;
 
   public SnapshotReader(Routing routing) {
+    this(routing, 0);
+  }
+
+  /// @param readAt the snapshot; 0 to let the first read take one
+  public SnapshotReader(Routing routing, long readAt) {
+    this.readAt = readAt;
     this.routing = routing;
   }
 

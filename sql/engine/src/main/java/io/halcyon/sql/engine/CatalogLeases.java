@@ -98,6 +98,12 @@ final class CatalogLeases {
     return lease != null && lasts(lease, now) && lease.enter() ? lease : null;
   }
 
+  /// Returns the lease without entering it; null if there is none now.
+  @Nullable Lease current() {
+    Lease lease = current;
+    return lease != null && lasts(lease) ? lease : null;
+  }
+
   private long renewalNanos() {
     return length.toNanos() / RENEWALS_PER_LEASE;
   }

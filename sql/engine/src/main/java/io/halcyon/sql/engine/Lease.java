@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 /// and the owner sets the flag before it looks for users, so one always sees the other.
 final class Lease {
   private final LayoutCache layouts;
+  private final long since;
   private final Set<Claims> sheltered = ConcurrentHashMap.newKeySet();
   private final AtomicInteger users = new AtomicInteger();
   private final AtomicInteger commits = new AtomicInteger();
@@ -28,6 +29,7 @@ final class Lease {
 
   Lease(LayoutCache layouts, Term term) {
     this.layouts = layouts;
+    this.since = term.readAt();
     this.term = term;
   }
 
@@ -37,6 +39,11 @@ final class Lease {
 
   long version() {
     return layouts.snapshot().version();
+  }
+
+  /// Returns from which timestamp on the version is known to be current.
+  long since() {
+    return since;
   }
 
   Term term() {

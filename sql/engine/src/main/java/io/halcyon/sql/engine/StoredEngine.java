@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// SQL over a store of keys. Thread-safe.
 ///
@@ -258,6 +259,42 @@ public final class StoredEngine implements SqlEngine {
       int database, TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
     return begin(storage.beginQuery(), database, mode, temporary, patience, true);
+  }
+
+  /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
+  /// changed since then: schema, privileges and policies are always those of the present.
+  @Nullable EngineTransaction beginStale(
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<Patience> patience,
+      long maxStalenessMillis,
+      boolean oneQuery) {
+    StorageTransaction stored = storage.beginStale(maxStalenessMillis, oneQuery);
+    if (stored == null) {
+      return null;
+    }
+    EngineTransaction begun = null;
+    boolean current = false;
+    try {
+      Lease lease = leases.current();
+      long version =
+          lease != null && lease.since() <= stored.readTimestamp()
+              ? lease.version()
+              : CatalogStore.peekVersion(stored);
+      if (version == (lease == null ? catalog().version() : lease.version())) {
+        begun = begin(stored, database, mode, temporary, patience, true);
+        // It may have entered a later lease.
+        current = begun.snapshot().version() == version;
+      }
+      return current ? begun : null;
+    } finally {
+      if (begun == null) {
+        stored.rollback();
+      } else if (!current) {
+        begun.end();
+      }
+    }
   }
 
   private EngineTransaction begin(

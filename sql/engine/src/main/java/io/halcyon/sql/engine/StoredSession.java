@@ -19,6 +19,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RowSink;
@@ -28,6 +29,7 @@ import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.text.PosixZone;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -192,6 +194,13 @@ final class StoredSession implements EngineSession {
         endsWithNext = false;
         beginIfPureQuery(cached, above);
       }
+      // Under READ COMMITTED each statement needs a new snapshot.
+      if (transaction == null
+          && mode.readOnly()
+          && mode.readAt() == null
+          && mode.isolation() != TransactionMode.Isolation.READ_COMMITTED) {
+        var _ = beginStale(above, false);
+      }
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
@@ -235,7 +244,8 @@ final class StoredSession implements EngineSession {
         || !cached.isPureQuery()) {
       return;
     }
-    EngineTransaction now = beginQuery();
+    EngineTransaction now =
+        Objects.requireNonNullElseGet(beginStale(above, true), this::beginQuery);
     // A view or a policy may have changed, and call a function now.
     var _ = bound(cached, now, above);
     if (!cached.isPureQuery()) {
@@ -247,6 +257,24 @@ final class StoredSession implements EngineSession {
   private EngineTransaction beginQuery() {
     TransactionMode ofQuery = mode.serializable();
     return adopt(engine.beginQuery(database, ofQuery, temporary, services::patience));
+  }
+
+  /// Returns null, and begins nothing, if the transaction has to read the present.
+  private @Nullable EngineTransaction beginStale(SessionContext above, boolean oneQuery) {
+    String bound = above.services().setting(SettingValues.MAX_STALENESS);
+    if (bound == null || bound.equals("0")) {
+      return null;
+    }
+    TransactionMode used = oneQuery ? mode.serializable() : mode;
+    EngineTransaction stale =
+        engine.beginStale(
+            database,
+            used,
+            temporary,
+            services::patience,
+            SettingValues.millis(SettingValues.MAX_STALENESS, bound),
+            oneQuery);
+    return stale == null ? null : adopt(stale);
   }
 
   private void discardTransaction() {

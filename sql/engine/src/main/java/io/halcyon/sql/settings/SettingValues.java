@@ -9,6 +9,7 @@ import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.text.scalar.Encoding;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// others, one that would change results accepts only its default, and the rest have no effect.
 /// Stateless.
 public final class SettingValues {
+  /// How old the snapshot of a query or read-only transaction may be; 0 for not at all.
+  public static final String MAX_STALENESS = "halcyon.max_staleness";
+
   private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private static final Set<String> READ_ONLY =
       Set.of(
@@ -169,6 +173,7 @@ public final class SettingValues {
     for (int i = 0; i < defaults.length; i += 2) {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
+    DEFAULTS.put(MAX_STALENESS, "0");
     DEFAULTS.putAll(VectorSettings.defaults());
     DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
   }
@@ -255,6 +260,7 @@ public final class SettingValues {
       case Trigrams.THRESHOLD -> share(name, text);
       case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
       case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
+      case MAX_STALENESS -> staleness(text);
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
       case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
@@ -279,6 +285,14 @@ public final class SettingValues {
     return new SqlError(
         SqlState.INVALID_PARAMETER_VALUE,
         "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
+  }
+
+  private static String staleness(String text) {
+    long millis = millis(MAX_STALENESS, text);
+    if (millis > Duration.ofDays(1).toMillis()) {
+      throw invalid(MAX_STALENESS, text).withHint("Give a time of at most one day, such as '5s'.");
+    }
+    return SettingUnits.format(Long.toString(millis), "ms");
   }
 
   private static String count(String name, String text) {
@@ -372,7 +386,8 @@ public final class SettingValues {
     };
   }
 
-  private static long millis(String name, String text) {
+  /// Returns a time with an optional unit in milliseconds.
+  public static long millis(String name, String text) {
     Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!time.matches()) {
       throw invalid(name, text);

@@ -28,6 +28,15 @@ public interface Storage extends ClusterLevel {
     return beginForClient(TransactionMode.LOOK);
   }
 
+  /// Begins a client's read-only transaction at a snapshot that near replicas can probably serve.
+  /// Its `readTimestamp` is known at once.
+  ///
+  /// @param oneQuery whether it may be a {@link ReadOnlySnapshot}
+  /// @return null if only the present can be read
+  default @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
+    return null;
+  }
+
   /// Begins a transaction that reads what there was at a timestamp of the past.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused

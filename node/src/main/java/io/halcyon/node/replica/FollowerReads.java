@@ -1,0 +1,113 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.wire.OpRequest;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.transaction.StoredShardState;
+import io.halcyon.txn.participant.ClosedReader;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txnwire.TxnCodec;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves SQL's bounded-staleness reads (docs/internals/read-write-path.md#follower-reads). A
+/// follower reads at a closed timestamp, or refers to the leader. The leader reads as for any
+/// transaction, and keeps closing timestamps while routers ask for it. Thread-safe; never blocks.
+final class FollowerReads {
+  private static final Logger log = LoggerFactory.getLogger(FollowerReads.class);
+
+  private final Replica replica;
+  private final Serving serving;
+  private final Evaluation evaluation;
+  private final Semaphore queue;
+
+  /// @param queuedMax most reads that wait for the read pool
+  FollowerReads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
+    this.replica = replica;
+    this.serving = serving;
+    this.evaluation = evaluation;
+    this.queue = new Semaphore(queuedMax);
+  }
+
+  /// Returns the timestamp up to which a replica may read without its leader; 0 if it may not.
+  /// Check the ownership after this call: what is closed later says nothing of keys that have left.
+  static long closed(Replica replica, Serving serving) {
+    return replica.problem() == null && serving.lease().validForFollower() ? replica.closedTs() : 0;
+  }
+
+  void serve(OpRequest request, Reply reply) {
+    OpRequest call = request.txnCall();
+    LeaderState leader = replica.leader();
+    if (leader != null) {
+      if (leader.closing.wantAtFollowers(request.snapshotAgeMillis(), serving.nowNanos())) {
+        publish(leader);
+      }
+      if (call.bodyLength() == 0) {
+        reply.ok(new byte[0]);
+      } else {
+        replica.transact(call, reply);
+      }
+    } else if (call.bodyLength() > 0 && queue.tryAcquire()) {
+      evaluation.reads().execute(() -> answer(call, reply));
+    } else {
+      reply.fail(replica.notLeader());
+    }
+  }
+
+  /// Commits empty entries, because a closed timestamp reaches followers only in the log.
+  private void publish(LeaderState leader) {
+    long intervalNanos = leader.closing.nextPublication(serving.nowNanos());
+    if (intervalNanos > 0 && replica.leader() == leader) {
+      // Nothing above the floor is closed, and in an idle cluster that moves only on request.
+      serving.floor().assigned(replica.shard(), serving.clock().tick());
+      var _ = replica.own().renewBound();
+      evaluation.later().run(() -> publish(leader), intervalNanos);
+    }
+  }
+
+  private void answer(OpRequest call, Reply reply) {
+    try {
+      Response.Rows rows = read(call);
+      if (rows == null) {
+        reply.fail(replica.notLeader());
+      } else if (reply.reserve(rows.rowBytes())) {
+        replica.metrics().followerRead();
+        reply.ok(TxnCodec.encode(rows));
+      }
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.Corrupted) {
+        replica.storeFailed(e.failure());
+      }
+      // The leader reports the failure, unless it is this replica's alone.
+      reply.fail(replica.notLeader());
+    } catch (RuntimeException e) {
+      log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");
+      reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+    } finally {
+      queue.release();
+    }
+  }
+
+  private Response.@Nullable Rows read(OpRequest call) {
+    ShardStore store = replica.store();
+    long closed = closed(replica, serving);
+    Ownership ownership = replica.ownership();
+    if (!(TxnCodec.decodeRequest(call.buffer(), call.bodyOffset(), call.bodyLength())
+            instanceof Request.Read read)
+        || HostedRequests.spans(ownership, call.epoch(), read.spans(), Function.identity())
+            != null) {
+      return null;
+    }
+    var state = new StoredShardState(store, StoredKey::token, ownership::owns);
+    Optional<Response.Rows> rows =
+        store.onSnapshot(() -> Optional.ofNullable(ClosedReader.read(state, closed, read)));
+    return replica.ownership() == ownership && replica.store() == store ? rows.orElse(null) : null;
+  }
+}
