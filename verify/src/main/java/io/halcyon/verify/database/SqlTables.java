@@ -6,6 +6,7 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -105,6 +106,11 @@ final class SqlTables implements Tables {
   @Override
   public BulkCounter bulkCounter() {
     return new SqlBulkCounter(sql, schema);
+  }
+
+  @Override
+  public BulkCounter staleCounter(Duration bound) {
+    return new SqlStaleCounter(sql, schema, bound);
   }
 
   @Override

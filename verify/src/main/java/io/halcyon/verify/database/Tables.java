@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -43,6 +44,9 @@ public interface Tables {
   long next();
 
   BulkCounter bulkCounter();
+
+  /// Returns a counter of a few rows whose reads may be stale up to a bound.
+  BulkCounter staleCounter(Duration bound);
 
   /// @return whether it was done, and not refused
   boolean addTeam(long team);

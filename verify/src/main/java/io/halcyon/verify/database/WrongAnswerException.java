@@ -15,7 +15,7 @@ public final class WrongAnswerException extends RuntimeException {
                 key, value.length(), value.substring(0, Math.min(value.length(), SHOWN_MAX))));
   }
 
-  WrongAnswerException(String contradiction) {
+  public WrongAnswerException(String contradiction) {
     super(contradiction);
   }
 

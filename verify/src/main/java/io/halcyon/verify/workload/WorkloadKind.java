@@ -38,7 +38,8 @@ public enum WorkloadKind {
   BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true),
   BULK("bulk", "an update of thousands of indexed rows is atomic and is not lost", true),
   FENCING(
-      "fencing", "the write of a paused lock holder is refused once it has lost the lock", true);
+      "fencing", "the write of a paused lock holder is refused once it has lost the lock", true),
+  STALE_READS("stale-reads", "a stale read sees one snapshot, no older than its bound", true);
 
   private final String title;
   private final String promise;
@@ -97,6 +98,7 @@ public enum WorkloadKind {
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
           case BOOKINGS -> new BookingsWorkload(setting);
           case BULK -> new BulkWorkload(setting);
+          case STALE_READS -> new StaleReadsWorkload(setting);
           case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
@@ -138,7 +140,8 @@ public enum WorkloadKind {
           SCANS,
           TRIGGERS,
           BOOKINGS,
-          BULK ->
+          BULK,
+          STALE_READS ->
           true;
     };
   }

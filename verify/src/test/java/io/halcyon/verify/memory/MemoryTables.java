@@ -5,6 +5,7 @@ import io.halcyon.verify.database.PaddedSession;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.Tables;
 import io.halcyon.verify.database.Txn;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,11 @@ final class MemoryTables implements Tables {
   @Override
   public BulkCounter bulkCounter() {
     return new MemoryBulkCounter(new PaddedSession(session));
+  }
+
+  @Override
+  public BulkCounter staleCounter(Duration bound) {
+    return bulkCounter();
   }
 
   @Override

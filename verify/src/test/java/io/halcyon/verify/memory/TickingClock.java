@@ -3,9 +3,18 @@ package io.halcyon.verify.memory;
 import io.halcyon.core.hlc.PhysicalClock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A clock that goes on by a microsecond whenever it is read.
+/// A clock that goes on by a step, normally a microsecond, whenever it is read.
 public final class TickingClock implements PhysicalClock {
   private final AtomicLong nanos = new AtomicLong();
+  private final long stepNanos;
+
+  public TickingClock() {
+    this(1_000);
+  }
+
+  public TickingClock(long stepNanos) {
+    this.stepNanos = stepNanos;
+  }
 
   @Override
   public long millis() {
@@ -14,6 +23,6 @@ public final class TickingClock implements PhysicalClock {
 
   @Override
   public long monotonicNanos() {
-    return nanos.addAndGet(1_000);
+    return nanos.addAndGet(stepNanos);
   }
 }

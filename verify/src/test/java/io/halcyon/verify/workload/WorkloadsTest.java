@@ -39,8 +39,12 @@ class WorkloadsTest {
   }
 
   private static Outcome run(WorkloadKind kind, Defect defect, long seed, boolean transactions) {
+    return run(kind, defect, seed, transactions, new TickingClock());
+  }
+
+  private static Outcome run(
+      WorkloadKind kind, Defect defect, long seed, boolean transactions, TickingClock clock) {
     Turns turns = new Turns(Randomness.seeded(seed));
-    TickingClock clock = new TickingClock();
     Workload workload = kind.create(new Setting(10_000, transactions));
     AtomicInteger damaged = new AtomicInteger();
     try (MemoryDatabase database = new MemoryDatabase(defect, seed + 1, turns, transactions)) {
@@ -147,6 +151,7 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.BULK, Defect.TORN_COMMIT),
         Arguments.of(WorkloadKind.BULK, Defect.STALE_READ),
         Arguments.of(WorkloadKind.BULK, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.STALE_READS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
@@ -179,6 +184,16 @@ class WorkloadsTest {
       })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
+  }
+
+  @Test
+  void aStaleReadIsWrongOnlyBeyondItsBound() {
+    WorkloadKind kind = WorkloadKind.STALE_READS;
+    long second = 1_000_000_000;
+    assertThat(run(kind, Defect.STALE_READ, 1, true).damaged()).isZero();
+    assertThat(run(kind, Defect.NONE, 1, true, new TickingClock(second)).damaged()).isZero();
+    assertThat(run(kind, Defect.STALE_READ, 1, true, new TickingClock(second)).damaged())
+        .isPositive();
   }
 
   @Test
