@@ -2,8 +2,12 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.hlc.HlcTimestamp;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the newest versions of a range with its superseded ones into one page of an export. Used
@@ -20,15 +24,21 @@ final class ExportMerge {
 
   private final ExportRange range;
   private final NewestCursor newest;
-  private final List<SupersededCursor> history;
+
+  /// A day of history has 1,300 buckets, too many to compare for each key.
+  private final Queue<SupersededCursor> history =
+      new PriorityQueue<>(Comparator.comparing(SupersededCursor::key, Arrays::compareUnsigned));
+
+  /// The cursors that are at the current key, and therefore not in the queue.
+  private final List<SupersededCursor> atKey = new ArrayList<>();
+
   private final long readMillis;
   private final RecordWriter records;
 
-  /// @param history in ascending order of buckets
   ExportMerge(ExportRange range, NewestCursor newest, List<SupersededCursor> history) {
     this.range = range;
     this.newest = newest;
-    this.history = history;
+    history.stream().filter(SupersededCursor::valid).forEach(this.history::add);
     this.readMillis = HlcTimestamp.millisOf(range.readAt());
     this.records = new RecordWriter(Math.min(range.limitBytes(), 2 << 20) + 4096);
   }
@@ -40,11 +50,14 @@ final class ExportMerge {
       if (records.size() >= range.limitBytes() || examined >= EXAMINED_MAX) {
         return new ExportPage(records, key);
       }
+      while (!history.isEmpty() && Arrays.equals(history.element().key(), key)) {
+        atKey.add(history.remove());
+      }
       if (range.owns().test(key)) {
         visit(key);
       }
+      examined += Math.max(1, atKey.size());
       advance(key);
-      examined++;
       key = nextKey();
     }
     return new ExportPage(records, null);
@@ -52,12 +65,10 @@ final class ExportMerge {
 
   private byte @Nullable [] nextKey() {
     byte[] next = newest.valid() ? newest.key() : null;
-    for (SupersededCursor cursor : history) {
-      if (cursor.valid() && (next == null || Arrays.compareUnsigned(cursor.key(), next) < 0)) {
-        next = cursor.key();
-      }
-    }
-    return next;
+    SupersededCursor cursor = history.peek();
+    return cursor != null && (next == null || Arrays.compareUnsigned(cursor.key(), next) < 0)
+        ? cursor.key()
+        : next;
   }
 
   private void visit(byte[] key) {
@@ -69,14 +80,14 @@ final class ExportMerge {
       }
       return;
     }
-    HistoryEntry entry = supersededLater(key);
+    HistoryEntry entry = supersededLater();
     if (entry != null && entry.timestamp() <= range.readAt()) {
       if (entry.timestamp() > range.sinceTs()) {
         export(key, entry.timestamp(), entry.expiresAtMillis(), entry);
       }
       return;
     }
-    long deletedAt = deletedAt(key);
+    long deletedAt = deletedAt();
     if (deletedAt > 0) {
       records.deletion(key, deletedAt);
     }
@@ -92,22 +103,22 @@ final class ExportMerge {
     }
   }
 
-  /// Returns the key's entry of the lowest bucket: the first that was superseded after the export.
-  private @Nullable HistoryEntry supersededLater(byte[] key) {
-    for (SupersededCursor cursor : history) {
-      if (cursor.valid() && cursor.supersededLater() != null && Arrays.equals(cursor.key(), key)) {
-        return cursor.supersededLater();
+  /// Returns the current key's first entry that was superseded after the export.
+  private @Nullable HistoryEntry supersededLater() {
+    HistoryEntry first = null;
+    for (SupersededCursor cursor : atKey) {
+      HistoryEntry entry = cursor.supersededLater();
+      if (entry != null && (first == null || entry.supersededTs() < first.supersededTs())) {
+        first = entry;
       }
     }
-    return null;
+    return first;
   }
 
-  private long deletedAt(byte[] key) {
+  private long deletedAt() {
     long last = 0;
-    for (SupersededCursor cursor : history) {
-      if (cursor.valid() && Arrays.equals(cursor.key(), key)) {
-        last = Math.max(last, cursor.deletedAt());
-      }
+    for (SupersededCursor cursor : atKey) {
+      last = Math.max(last, cursor.deletedAt());
     }
     return last;
   }
@@ -116,10 +127,12 @@ final class ExportMerge {
     if (newest.valid() && Arrays.equals(newest.key(), key)) {
       newest.advance();
     }
-    for (SupersededCursor cursor : history) {
-      if (cursor.valid() && Arrays.equals(cursor.key(), key)) {
-        cursor.advance();
+    for (SupersededCursor cursor : atKey) {
+      cursor.advance();
+      if (cursor.valid()) {
+        history.add(cursor);
       }
     }
+    atKey.clear();
   }
 }

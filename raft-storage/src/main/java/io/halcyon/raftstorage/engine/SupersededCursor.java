@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Walks over one bucket of history in key order, for an export. Of each key it tells which version
 /// was superseded first after the export's timestamp, and when the key was last deleted between the
-/// export's two timestamps. Keys of which it has neither are passed over.
+/// export's two timestamps. It stops at every key, or each page would walk to the range's end.
 ///
 /// Used by one thread.
 final class SupersededCursor implements AutoCloseable {
@@ -50,19 +50,16 @@ final class SupersededCursor implements AutoCloseable {
   }
 
   void advance() {
-    valid = false;
-    while (atEntry && !valid) {
+    valid = atEntry;
+    if (valid) {
       later = null;
       deletedAt = 0;
+      key = Layout.historyUserKey(iterator.keyBuffer(), iterator.keyLength());
       byte[] prefix = Arrays.copyOf(iterator.keyBuffer(), prefixLength());
       do {
         visit();
         atEntry = iterator.next();
       } while (atEntry && samePrefix(prefix));
-      if (later != null || deletedAt > 0) {
-        key = Layout.historyUserKey(prefix, prefix.length + Layout.TIMESTAMP_BYTES);
-        valid = true;
-      }
     }
   }
 
