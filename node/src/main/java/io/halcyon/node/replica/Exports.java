@@ -11,6 +11,7 @@ import io.halcyon.proto.internal.v1.ShardExportRequest;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
 import io.halcyon.raftstorage.engine.ExportPage;
 import io.halcyon.raftstorage.engine.ExportRange;
+import io.halcyon.raftstorage.engine.VersionPage;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -88,11 +89,7 @@ final class Exports {
       return ShardExportResponse.newBuilder().addAllBlocking(blocking).build();
     }
     ShardExportResponse page =
-        exported(
-            replica
-                .store()
-                .export(
-                    new ExportRange(start, end, since, readAt, limit(request), ownership::owns)));
+        read(request, new ExportRange(start, end, since, readAt, limit(request), ownership::owns));
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -100,6 +97,14 @@ final class Exports {
       throw failed(new Failure.Unavailable("the node lost its liveness lease during the read"));
     }
     return page;
+  }
+
+  private ShardExportResponse read(ShardExportRequest request, ExportRange range) {
+    if (!request.getAllVersions()) {
+      return exported(replica.store().export(range)).build();
+    }
+    VersionPage versions = replica.store().exportVersions(range, request.getResumeTimestamp());
+    return exported(versions.page()).setResumeTimestamp(versions.resumeTs()).build();
   }
 
   private static void check(ShardExportRequest request, byte[] start, byte[] end) {
@@ -142,7 +147,7 @@ final class Exports {
         .toList();
   }
 
-  private static ShardExportResponse exported(ExportPage page) {
+  private static ShardExportResponse.Builder exported(ExportPage page) {
     RecordWriter records = page.records();
     ShardExportResponse.Builder response =
         ShardExportResponse.newBuilder()
@@ -153,7 +158,7 @@ final class Exports {
     if (resume != null) {
       response.setResume(ByteString.copyFrom(resume));
     }
-    return response.build();
+    return response;
   }
 
   private static HalcyonException failed(Failure failure) {

@@ -53,6 +53,26 @@ final class ExportScanner {
     }
   }
 
+  VersionPage versions(ExportRange range, long resumeTs, RecentWrites recent) {
+    horizon.check(range.sinceTs());
+    if (range.sinceTs() == range.readAt()
+        || Arrays.compareUnsigned(range.start(), range.end()) >= 0) {
+      return new VersionPage(new ExportPage(new RecordWriter(0), null), 0, 0);
+    }
+    Snapshot snapshot = database.snapshot();
+    try (var export =
+        new VersionExport(
+            database, snapshot, range, resumeTs, recent.after(range.sinceTs(), range.start()))) {
+      for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(range.sinceTs()))) {
+        export.add(HistoryBuckets.iterate(database, snapshot, bucket, range.start(), range.end()));
+      }
+      horizon.check(range.sinceTs());
+      return export.page();
+    } finally {
+      database.release(snapshot);
+    }
+  }
+
   private void open(
       List<SupersededCursor> cursors, Snapshot snapshot, int bucket, ExportRange range) {
     SupersededCursor cursor =

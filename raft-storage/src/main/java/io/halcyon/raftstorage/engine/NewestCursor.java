@@ -32,6 +32,11 @@ final class NewestCursor implements AutoCloseable {
     load(reverse ? iterator.seekToLast() : iterator.seekToFirst());
   }
 
+  /// Moves a forward walk to the first key at or after `target`.
+  void seek(byte[] target) {
+    load(iterator.seek(target));
+  }
+
   void advance() {
     load(reverse ? iterator.prev() : iterator.next());
   }

@@ -69,7 +69,7 @@ public final class ShardStore implements AutoCloseable {
     this.rows = new NewestRows(database, environment.rows(), new Stretches(environment.scans()));
     this.outcomes = new OutcomeMarks(database);
     this.attempts = new AttemptMarks(database);
-    this.writer = new StoreWriter(database, rows, outcomes, attempts);
+    this.writer = new StoreWriter(database, rows, outcomes, attempts, environment.recentWrites());
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer);
@@ -313,6 +313,14 @@ public final class ShardStore implements AutoCloseable {
   ///   garbage horizon
   public ExportPage export(ExportRange range) {
     return guarded(() -> exports.export(range));
+  }
+
+  /// Returns one page of all versions and deletions between a range's timestamps, by key and then
+  /// by timestamp; fails as {@link #export}.
+  ///
+  /// @param resumeTs of the previous page; 0 for the first
+  public VersionPage exportVersions(ExportRange range, long resumeTs) {
+    return guarded(() -> exports.versions(range, resumeTs, writer.recent()));
   }
 
   /// Returns whether anything in a range was written or deleted in `(afterTs, upToTs]`. The
@@ -585,5 +593,6 @@ public final class ShardStore implements AutoCloseable {
   public void close() {
     database.close();
     rows.forgetAll();
+    writer.recent().close();
   }
 }

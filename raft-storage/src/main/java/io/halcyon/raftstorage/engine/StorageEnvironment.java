@@ -24,6 +24,8 @@ public final class StorageEnvironment implements AutoCloseable {
   private final Cache cache;
   private final RowCache rows;
   private final ScanCache scans;
+  private final RecentWrites.Budget recentWrites =
+      new RecentWrites.Budget(Runtime.getRuntime().maxMemory() / 64);
   private final ReadPool readPool = new ReadPool();
   private final WriteBufferManager writeBuffers;
   private final MemtableBudget memtables;
@@ -88,6 +90,10 @@ public final class StorageEnvironment implements AutoCloseable {
 
   MemtableBudget memtables() {
     return memtables;
+  }
+
+  RecentWrites.Budget recentWrites() {
+    return recentWrites;
   }
 
   RowCache rows() {

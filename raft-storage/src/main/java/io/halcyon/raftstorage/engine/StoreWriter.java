@@ -21,6 +21,7 @@ final class StoreWriter {
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
   private final PrefixMarks prefixes;
+  private final RecentWrites recent;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -55,7 +56,12 @@ final class StoreWriter {
   /// Takes note of what is written to tokens that are to move; null if none are.
   private volatile @Nullable TouchedRecords touched;
 
-  StoreWriter(Database database, NewestRows rows, OutcomeMarks outcomes, AttemptMarks attempts) {
+  StoreWriter(
+      Database database,
+      NewestRows rows,
+      OutcomeMarks outcomes,
+      AttemptMarks attempts,
+      RecentWrites.Budget budget) {
     this.attempts = attempts;
     this.outcomes = outcomes;
     this.database = database;
@@ -74,6 +80,11 @@ final class StoreWriter {
     prefixes = new PrefixMarks(state.maxTimestamp());
     forgottenBeforeMillis = storedMark(database);
     recordedIndex = state.index();
+    recent = budget.open(state.maxTimestamp());
+  }
+
+  RecentWrites recent() {
+    return recent;
   }
 
   AppliedState applied() {
@@ -122,6 +133,7 @@ final class StoreWriter {
         // Otherwise a replay would hash the store again, with this file in it.
         flush();
       }
+      recent.add(entry);
       boolean written = false;
       rows.beginWrite();
       try {

@@ -10,6 +10,8 @@ import io.halcyon.core.testing.SeededTest;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,7 @@ class ShardStorePropertyTest {
       checkScans(db, random);
       checkChanges(db, random);
       checkExports(db, random);
+      checkVersionExports(db, random);
       assertThat(VersionModel.keys(db.store.expired(millis(), 100, _ -> true)))
           .isEqualTo(model.expired(millis()));
     }
@@ -191,6 +194,23 @@ class ShardStorePropertyTest {
       assertThat(found)
           .as("exported at %d and again at %d", since, at)
           .isEqualTo(model.scan("\1", "\2", false, at));
+    }
+  }
+
+  private void checkVersionExports(StoreFixture db, RandomGenerator random) {
+    for (int i = 0; i < 20; i++) {
+      long one = pastTimestamp(random);
+      long other = pastTimestamp(random);
+      long since = Math.min(one, other);
+      long at = Math.max(one, other);
+      List<Change> found = VersionExportTest.export(db, since, at, 1 + random.nextInt(600));
+
+      assertThat(found)
+          .isSortedAccordingTo(
+              Comparator.comparing(Change::key, Arrays::compareUnsigned)
+                  .thenComparingLong(Change::timestamp));
+      assertThat(StoreFixture.describe(found))
+          .containsExactlyInAnyOrderElementsOf(model.changes("\1", "\2", since, at));
     }
   }
 

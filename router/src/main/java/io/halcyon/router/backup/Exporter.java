@@ -18,6 +18,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.release.Levels;
 import java.time.Duration;
 
 /// Reads pages of a backup from shards, all at one timestamp.
@@ -85,6 +86,12 @@ public final class Exporter {
   /// @throws HalcyonException with `OutOfRange` if what is asked for is kept no more
   public ExportResponse page(ExportRequest request) {
     check(request);
+    if (request.getAllVersions() && Levels.of(calls.map().state()) < Levels.PLACEMENT) {
+      throw failed(
+          new Failure.Unsupported(
+              "a continuous backup needs cluster version %d; see halcyon admin upgrade"
+                  .formatted(Levels.PLACEMENT)));
+    }
     if (calls.map().epoch() != request.getEpoch()) {
       return moved();
     }
@@ -116,6 +123,8 @@ public final class Exporter {
             .setRecords(page.getRecords())
             .setCount(page.getCount())
             .setResume(page.getResume())
+            .setResumeTimestamp(page.getResumeTimestamp())
+            .setAllVersions(request.getAllVersions())
             .setRingMoved(calls.map().epoch() != request.getEpoch())
             .build();
       }
@@ -157,6 +166,8 @@ public final class Exporter {
                     .setEnd(request.getEnd())
                     .setReadTimestamp(request.getAtTimestamp())
                     .setSinceTimestamp(request.getSinceTimestamp())
+                    .setAllVersions(request.getAllVersions())
+                    .setResumeTimestamp(request.getResumeTimestamp())
                     .setLimitBytes(request.getLimitBytes()))
             .build();
     return ShardCalls.await(

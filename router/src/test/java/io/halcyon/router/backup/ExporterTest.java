@@ -1,6 +1,7 @@
 package io.halcyon.router.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -9,6 +10,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.fake.Harness;
+import io.halcyon.rpc.release.Levels;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +55,14 @@ class ExporterTest {
     var _ =
         exporter.page(page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build());
     assertThat(harness.oldReads.oldestSeconds()).isGreaterThanOrEqualTo(300);
+  }
+
+  @Test
+  void allVersionsAreRefusedWhileANodeMightIgnoreTheRequest() {
+    harness.cluster.level(Levels.PLACEMENT - 1);
+    ExportRequest all = page(harness.cluster.epoch()).toBuilder().setAllVersions(true).build();
+
+    assertThatThrownBy(() -> exporter.page(all)).hasMessageContaining("needs cluster version 15");
   }
 
   @Test
