@@ -11,11 +11,13 @@ import io.halcyon.proto.v1.FinishTablesResponse;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.SavedTables;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.restore.RestoreScope;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.storage.Storage;
 import java.io.IOException;
@@ -37,10 +39,14 @@ public final class TableRestores {
   }
 
   public BeginTablesResponse begin(BeginTablesRequest request) {
-    return answer(() ->
-        BeginTablesResponse.newBuilder()
-            .putAllNumbers(restore(request.getTables()).begin(storage))
-            .build());
+    return answer(() -> {
+      TableRestore restore = restore(request.getTables());
+      return BeginTablesResponse.newBuilder()
+          .putAllNumbers(restore.begin(storage))
+          .addAllNotes(restore.notes(storage))
+          .setSelectionUnderstood(true)
+          .build();
+    });
   }
 
   public KeepTablesResponse keep(KeepTablesRequest request) {
@@ -60,7 +66,15 @@ public final class TableRestores {
     });
   }
 
-  private static TableRestore restore(SavedTables tables) {
+  private TableRestore restore(SavedTables tables) {
+    // An older router might finish the restore, under the old names.
+    if (!(tables.getDatabase() + tables.getNewName()).isEmpty()
+        && storage.level() < Levels.PLACEMENT) {
+      throw new HalcyonException(
+          new Failure.Unsupported(
+              "--database and --as need cluster version %d; see halcyon admin upgrade"
+                  .formatted(Levels.PLACEMENT)));
+    }
     List<SavedCatalog.Row> rows = new ArrayList<>();
     RecordReader record = new RecordReader(catalog(tables));
     while (record.next()) {
@@ -72,7 +86,9 @@ public final class TableRestores {
         rows.add(new SavedCatalog.Row(key, record.value()));
       }
     }
-    return new TableRestore(SavedCatalog.read(rows), tables.getNamesList());
+    return new TableRestore(
+        SavedCatalog.read(rows),
+        new RestoreScope(tables.getNamesList(), tables.getDatabase(), tables.getNewName()));
   }
 
   private static byte[] catalog(SavedTables tables) {

@@ -81,14 +81,14 @@ final class Choice {
   private List<TableDescriptor> withPartitions(List<String> names) {
     Map<Integer, TableDescriptor> tables = new LinkedHashMap<>();
     for (String name : names) {
-      saved.partitions().subtree(find(name)).forEach(table -> tables.put(table.id(), table));
+      saved.partitions().subtree(find(saved, name)).forEach(table -> tables.put(table.id(), table));
     }
     return tables.values().stream()
         .map(table -> tables.containsKey(table.parent()) ? table : table.withPartition(null))
         .toList();
   }
 
-  private TableDescriptor find(String name) {
+  static TableDescriptor find(CatalogSnapshot saved, String name) {
     List<String> parts = QuotedName.parts(name);
     SchemaDescriptor schema = schemaOf(saved, parts);
     Relation found =
@@ -236,7 +236,8 @@ final class Choice {
     if (there != null && (target.taken(there, name) || target.ownType(there, name) != null)) {
       throw new SqlError(
           SqlState.DUPLICATE_TABLE,
-          "the cluster has \"%s\" already: drop or rename it first".formatted(named(schema, name)));
+          "the cluster has \"%s\" already: drop or rename it first, or give a new name with --as"
+              .formatted(named(schema, name)));
     }
   }
 
@@ -419,6 +420,9 @@ final class Choice {
     if (object instanceof EnumDescriptor listed) {
       ids.add(listed.arrayId());
       ids.addAll(listed.labels().stream().map(Label::id).toList());
+    }
+    if (object instanceof CompositeDescriptor composite) {
+      ids.addAll(List.of(composite.arrayId(), composite.relationId()));
     }
     if (object instanceof DomainDescriptor domain) {
       ids.addAll(domain.checks().stream().map(CheckDescriptor::id).toList());

@@ -1,24 +1,31 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AggregateDefinition;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.TypeDetails.Label;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -40,7 +47,12 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
     numbers = Map.copyOf(numbers);
   }
 
-  private int id(int old) {
+  /// Returns the new id of an object, or the new OID of a type.
+  int id(int old) {
+    int relation = RowTypes.relation(old);
+    if (relation != 0) {
+      return old - relation + id(relation);
+    }
     return DomainDescriptor.isArray(old)
         ? DomainDescriptor.arrayOf(id(DomainDescriptor.idOf(old)))
         : ids.getOrDefault(old, old);
@@ -66,14 +78,115 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);
       case TableDescriptor table -> table(table);
+      case ViewDescriptor view -> view(view);
+      case CompositeDescriptor composite -> composite(composite);
+      case FunctionDescriptor function -> function(function);
+      case DatabaseDescriptor database -> database(database);
       // Of a whole catalog only, whose objects keep their ids.
-      case ViewDescriptor _,
-          CompositeDescriptor _,
-          FunctionDescriptor _,
-          RoleDescriptor _,
-          DatabaseDescriptor _ ->
-          object;
+      case RoleDescriptor _ -> object;
     };
+  }
+
+  private DatabaseDescriptor database(DatabaseDescriptor old) {
+    Map<Integer, Map<String, String>> settings = new HashMap<>();
+    old.settings().forEach((role, values) -> settings.put(id(role), values));
+    return new DatabaseDescriptor(
+        id(old.id()),
+        old.name(),
+        old.allowsConnections(),
+        old.ofEverybody(),
+        settings,
+        old.impliesPublic(),
+        old.comment(),
+        collation(old.collation()));
+  }
+
+  private ViewDescriptor view(ViewDescriptor old) {
+    Map<Integer, Collation> collations = new HashMap<>(old.collations());
+    collations.replaceAll((_, each) -> Objects.requireNonNull(collation(each)));
+    return new ViewDescriptor(
+        id(old.id()),
+        id(old.schema()),
+        old.name(),
+        old.columns(),
+        Lists.map(old.types(), this::id),
+        old.modifiers(),
+        Dependencies.renumbered(old.query(), this::id),
+        Lists.map(old.uses(), this::id),
+        found(old.names()),
+        old.options(),
+        old.check(),
+        old.comment(),
+        Lists.map(old.triggers(), trigger -> trigger.renumbered(this::id)),
+        collations);
+  }
+
+  private Map<String, Relation.Found> found(Map<String, Relation.Found> old) {
+    Map<String, Relation.Found> names = new HashMap<>(old);
+    names.replaceAll((_, each) -> new Relation.Found(id(each.id()), each.columns()));
+    return names;
+  }
+
+  private @Nullable Materialized materialized(@Nullable Materialized old) {
+    return old == null
+        ? null
+        : new Materialized(
+            Dependencies.renumbered(old.query(), this::id),
+            Lists.map(old.uses(), this::id),
+            found(old.names()),
+            old.populated());
+  }
+
+  private CompositeDescriptor composite(CompositeDescriptor old) {
+    return new CompositeDescriptor(
+        id(old.id()),
+        id(old.schema()),
+        old.name(),
+        Lists.map(
+            old.attributes(),
+            each ->
+                new CompositeDescriptor.Attribute(
+                    each.name(), id(each.type()), each.modifier(), each.nested())),
+        old.comment());
+  }
+
+  private FunctionDescriptor function(FunctionDescriptor old) {
+    return new FunctionDescriptor(
+        id(old.id()),
+        id(old.schema()),
+        old.name(),
+        Lists.map(
+            old.parameters(),
+            each ->
+                new FunctionDescriptor.Parameter(
+                    each.name(), each.mode(), id(each.type()), text(each.defaultText()))),
+        id(old.result()),
+        id(old.rowsOf()),
+        old.returnsSet(),
+        old.language(),
+        old.body(),
+        old.volatility(),
+        old.strict(),
+        old.settings(),
+        old.reach(),
+        old.calls(),
+        old.comment(),
+        old.procedure(),
+        old.definer(),
+        old.restricted(),
+        old.overloads(),
+        aggregate(old.aggregate()));
+  }
+
+  private @Nullable AggregateDefinition aggregate(@Nullable AggregateDefinition old) {
+    return old == null
+        ? null
+        : new AggregateDefinition(
+            id(old.transition()),
+            id(old.finish()),
+            old.finishExtra(),
+            id(old.stateType()),
+            old.initial());
   }
 
   private @Nullable Collation collation(@Nullable Collation old) {
@@ -141,7 +254,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.nextColumn(),
         old.nextIndex(),
         old.comment(),
-        old.materialized(),
+        materialized(old.materialized()),
         old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList(),
         old.security().changing(policy -> policy.renumbered(this::id)),
         old.constraintComments().entrySet().stream()
@@ -169,9 +282,10 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   }
 
   private @Nullable String text(@Nullable String old) {
-    if (old == null) {
-      return null;
-    }
+    return old == null ? null : sequences(old);
+  }
+
+  private String sequences(String old) {
     return SEQUENCE
         .matcher(old)
         .replaceAll(found -> Matcher.quoteReplacement("" + id(Integer.parseInt(found.group()))));
@@ -213,7 +327,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
 
   private CheckDescriptor check(CheckDescriptor old) {
     return new CheckDescriptor(
-        id(old.id()), old.name(), old.condition(), old.validated(), old.columns());
+        id(old.id()), old.name(), sequences(old.condition()), old.validated(), old.columns());
   }
 
   private ForeignKeyDescriptor foreignKey(ForeignKeyDescriptor old) {

@@ -19,7 +19,6 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Restores tables of a backup: all that its catalog has, into a cluster that has none; or some,
-/// beside those that are there.
+/// Restores tables of a backup: all that its catalog has, into a cluster that has none; or some, or
+/// one database, beside those that are there.
 ///
 /// Their keys are loaded under numbers of their own, to which no catalog leads (docs/adr/0025);
 /// then {@link #finish} commits a catalog that does. So they appear at once and whole, and nothing
@@ -39,12 +38,23 @@ import java.util.stream.Collectors;
 /// Immutable; thread-safe.
 public final class TableRestore {
   private final SavedCatalog saved;
-  private final List<String> names;
+  private final RestoreScope scope;
 
   /// @param names of tables, as written in SQL; none for everything
   public TableRestore(SavedCatalog saved, List<String> names) {
+    this(saved, new RestoreScope(names, "", ""));
+  }
+
+  public TableRestore(SavedCatalog saved, RestoreScope scope) {
     this.saved = saved;
-    this.names = List.copyOf(names);
+    this.scope = scope;
+  }
+
+  /// Returns sentences about what the restore leaves out.
+  public List<String> notes(Storage storage) {
+    return scope.tables().isEmpty()
+        ? List.of()
+        : ForeignKeyNotes.of(saved.snapshot(), wanted(storage.look(CatalogStore::load)).objects());
   }
 
   /// Takes a number for each under which the backup has keys that are needed.
@@ -53,7 +63,7 @@ public final class TableRestore {
   /// @throws SqlError if the cluster cannot take the tables
   public Map<Integer, Integer> begin(Storage storage) {
     CatalogSnapshot target = storage.look(CatalogStore::load);
-    if (names.isEmpty()) {
+    if (scope.isAll()) {
       CatalogLevel.require(storage, target, saved.snapshot());
     }
     List<Descriptor> objects = wanted(target).objects();
@@ -108,14 +118,18 @@ public final class TableRestore {
       throw givenUp();
     }
     Renumbering renumbering = new Renumbering(ids(transaction, wanted), numbers);
-    if (names.isEmpty()) {
+    if (scope.isAll()) {
       saved.takeIds(transaction);
     }
     List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
     int implied = SchemaDescriptor.PUBLIC.id();
-    boolean dropped = names.isEmpty() && saved.snapshot().find(implied) == null;
+    boolean dropped = scope.isAll() && saved.snapshot().find(implied) == null;
     CatalogEdit edit = new CatalogEdit(now);
     edit.replace(objects, dropped ? List.of(implied) : List.of());
+    if (!scope.database().isEmpty()) {
+      edit.replace(
+          new RestoredDatabase(saved.snapshot(), scope, now).grantees(renumbering), List.of());
+    }
     edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
@@ -134,7 +148,7 @@ public final class TableRestore {
   private record Wanted(List<Descriptor> objects, Map<Integer, Integer> known) {}
 
   private Wanted wanted(CatalogSnapshot target) {
-    if (names.isEmpty()) {
+    if (scope.isAll()) {
       requireNone(target);
       List<Descriptor> objects = new ArrayList<>(saved.objects());
       DatabaseDescriptor first = saved.snapshot().database();
@@ -145,8 +159,12 @@ public final class TableRestore {
       return new Wanted(objects, Map.of());
     }
     CatalogSnapshot backup = saved.snapshot();
+    if (!scope.database().isEmpty()) {
+      RestoredDatabase database = new RestoredDatabase(backup, scope, target);
+      return new Wanted(database.objects(), database.roles());
+    }
     Map<DatabaseDescriptor, List<String>> byDatabase =
-        names.stream()
+        scope.tables().stream()
             .collect(Collectors.groupingBy(name -> backup.databaseNamedIn(QuotedName.parts(name))));
     Wanted all = new Wanted(new ArrayList<>(), new HashMap<>());
     byDatabase.forEach((database, tables) -> {
@@ -154,11 +172,19 @@ public final class TableRestore {
           database.id() == DatabaseDescriptor.FIRST_ID
               ? database.id()
               : target.requireDatabase(database.name()).id();
-      Choice choice = new Choice(backup.in(database.id()), tables, target.in(there));
+      Choice choice = choose(backup.in(database.id()), tables, target.in(there));
       all.objects().addAll(choice.taken());
       all.known().putAll(choice.known());
     });
     return all;
+  }
+
+  private Choice choose(CatalogSnapshot backup, List<String> tables, CatalogSnapshot target) {
+    if (scope.newName().isEmpty()) {
+      return new Choice(backup, tables, target);
+    }
+    var renamed = new RenamedTable(backup, Choice.find(backup, tables.getFirst()), scope.newName());
+    return new Choice(renamed.catalog(), List.of(renamed.qualifiedName()), target);
   }
 
   /// Objects that are always there, as the first role, are no hindrance.
@@ -194,8 +220,9 @@ public final class TableRestore {
   /// Returns the new ids; a whole catalog keeps its own.
   private Map<Integer, Integer> ids(StorageTransaction transaction, Wanted wanted) {
     Map<Integer, Integer> ids = new HashMap<>(wanted.known());
-    if (!names.isEmpty()) {
-      Set<Integer> old = new HashSet<>();
+    if (!scope.isAll()) {
+      // In order: the ids of a composite type must stay consecutive.
+      Set<Integer> old = new TreeSet<>();
       wanted.objects().forEach(object -> old.addAll(Choice.ids(object)));
       int next = CatalogStore.takeIds(transaction, old.size());
       for (int id : old) {

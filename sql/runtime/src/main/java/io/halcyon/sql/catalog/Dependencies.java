@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,16 @@ public final class Dependencies {
   /// Returns how the query of a view has a relation as a value, whatever that is called by now.
   public static String mention(int relation) {
     return "CAST(" + relation + " AS pg_catalog.regclass)";
+  }
+
+  /// Returns the query of a view with other ids in its {@linkplain #mention mentions}.
+  public static String renumbered(String query, IntUnaryOperator ids) {
+    return MENTION
+        .matcher(query)
+        .replaceAll(found ->
+            found.group(1) == null
+                ? "$0"
+                : mention(ids.applyAsInt(Integer.parseInt(found.group(1)))));
   }
 
   /// Returns the ids of the relations that a view reads, and of the others that it mentions.

@@ -7,6 +7,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /// The catalog as a backup has it: its objects, and which ids were given out. What else is stored
 /// beside it belongs to the cluster that it was taken in, and is passed over. Immutable.
@@ -49,6 +50,13 @@ public final class SavedCatalog {
       }
     }
     return new SavedCatalog(objects.objects(), nextId);
+  }
+
+  /// Decodes one row of the catalog's objects; empty for that of a grant.
+  public static Optional<Descriptor> objectOf(byte[] value) {
+    CatalogRows row = new CatalogRows(null);
+    row.add(value);
+    return row.objects().stream().findAny();
   }
 
   public CatalogSnapshot snapshot() {

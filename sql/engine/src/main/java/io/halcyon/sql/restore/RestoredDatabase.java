@@ -1,0 +1,161 @@
+package io.halcyon.sql.restore;
+
+import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.DefaultPrivilege;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// One database of a backup with all its objects, as a new database of a cluster.
+///
+/// Owners and privileges go to the cluster's roles of the same names. A missing role is refused:
+/// its views and `SECURITY DEFINER` functions would otherwise run as a superuser.
+///
+/// Used by one thread.
+final class RestoredDatabase {
+  private final CatalogSnapshot saved;
+  private final CatalogSnapshot target;
+  private final List<Descriptor> objects = new ArrayList<>();
+  private final Set<Integer> ids = new HashSet<>();
+  private final Map<Integer, Integer> roles = new HashMap<>();
+
+  /// @throws SqlError if the backup lacks the database, or the cluster has its name or lacks a role
+  RestoredDatabase(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
+    DatabaseDescriptor database =
+        backup.database(RestoreScope.parts(scope.database(), 1).getFirst());
+    if (database == null) {
+      throw new SqlError(
+          SqlState.INVALID_CATALOG_NAME,
+          "the backup has no database \"%s\"".formatted(scope.database()));
+    }
+    String name =
+        scope.newName().isEmpty()
+            ? database.name()
+            : RestoreScope.parts(scope.newName(), 1).getFirst();
+    if (target.database(name) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_DATABASE,
+          "the cluster has the database \"%s\" already: give a new name with --as".formatted(name));
+    }
+    this.saved = backup.in(database.id());
+    this.target = target;
+    objects.add(database.named(name).withoutImpliedPublic());
+    saved.all().stream()
+        .filter(each -> saved.databaseOf(each) == database.id())
+        .forEach(objects::add);
+    objects.forEach(object -> ids.add(object.id()));
+    findRoles();
+  }
+
+  private void findRoles() {
+    Set<Integer> needed = new HashSet<>(saved.database().settings().keySet());
+    saved
+        .secured()
+        .forEach(
+            table -> table.security().policies().forEach(policy -> needed.addAll(policy.roles())));
+    for (RoleDescriptor role : saved.roles()) {
+      for (Grant grant : grants(role)) {
+        needed.add(role.id());
+        grant.entries().forEach(entry -> needed.add(entry.grantor()));
+      }
+      defaults(role).forEach(each -> needed.addAll(List.of(role.id(), each.owner())));
+    }
+    List<String> missing = new ArrayList<>();
+    for (RoleDescriptor role : saved.roles()) {
+      Descriptor there = role.isBuiltIn() ? target.find(role.id()) : target.role(role.name());
+      if (there != null) {
+        roles.put(role.id(), there.id());
+      } else if (needed.contains(role.id())) {
+        missing.add(QuotedName.of(role.name()));
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT,
+          "the database needs roles that the cluster does not have: create %s first"
+              .formatted(String.join(", ", missing)));
+    }
+  }
+
+  private List<Grant> grants(RoleDescriptor role) {
+    return role.objectsDifferingIn(role.withoutObjects()).stream()
+        .filter(ids::contains)
+        .map(role::grantOn)
+        .toList();
+  }
+
+  private List<DefaultPrivilege> defaults(RoleDescriptor role) {
+    return role.defaults().stream()
+        .filter(each -> each.holdsIn(saved) && saved.find(each.owner()) != null)
+        .toList();
+  }
+
+  /// Returns what is restored, in the ids that it had.
+  List<Descriptor> objects() {
+    return List.copyOf(objects);
+  }
+
+  /// Returns the ids of the cluster's roles by those of the backup.
+  Map<Integer, Integer> roles() {
+    return Map.copyOf(roles);
+  }
+
+  /// Returns the cluster's roles that gain ownership or privileges, as they are then.
+  List<Descriptor> grantees(Renumbering to) {
+    List<Descriptor> changed = new ArrayList<>();
+    for (RoleDescriptor old : saved.roles()) {
+      if (grants(old).isEmpty() && defaults(old).isEmpty()) {
+        continue;
+      }
+      RoleDescriptor role = (RoleDescriptor) Objects.requireNonNull(target.find(to.id(old.id())));
+      for (Grant grant : grants(old)) {
+        role = role.with(renumbered(grant, to));
+      }
+      Set<DefaultPrivilege> defaults = new HashSet<>(role.defaults());
+      defaults(old).forEach(each -> defaults.add(renumbered(each, to)));
+      changed.add(role.withDefaults(defaults));
+    }
+    return changed;
+  }
+
+  private static Grant renumbered(Grant old, Renumbering to) {
+    Set<AclEntry> entries =
+        old.entries().stream()
+            .map(each ->
+                new AclEntry(
+                    to.id(each.grantor()), each.column(), each.privilege(), each.grantable()))
+            .collect(Collectors.toSet());
+    return new Grant(
+        to.id(old.role()),
+        to.id(old.object()),
+        old.owns(),
+        old.privileges(),
+        old.forgone(),
+        entries);
+  }
+
+  private DefaultPrivilege renumbered(DefaultPrivilege old, Renumbering to) {
+    int scope =
+        old.schema() == DefaultPrivilege.anywhereIn(saved) ? saved.database().id() : old.schema();
+    return new DefaultPrivilege(
+        to.id(old.owner()),
+        to.id(scope),
+        old.kind(),
+        old.privilege(),
+        old.grantable(),
+        old.revoked());
+  }
+}
