@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.backup.BackupException;
-import io.halcyon.backup.store.FileDraft;
 import io.halcyon.backup.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,7 +84,7 @@ public final class BackupDirectory {
   /// @param reason a sentence
   public void keep(String reason) throws IOException {
     String text = "halcyon backup rotate keeps this backup while this file exists.\n" + reason;
-    write(KEEP, (text + "\n").getBytes(StandardCharsets.UTF_8));
+    store.write(KEEP, (text + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /// Returns whether a backup, finished or not, may have written every file that is here.
@@ -164,15 +163,9 @@ public final class BackupDirectory {
               Manifest.FORMAT, BackupKey.SCHEME, key.fingerprint(), key.encrypt(bytes, MANIFEST));
       bytes = JSON.writeValueAsBytes(sealed);
     }
-    write(CHECKSUM, (sha256(bytes) + "  " + MANIFEST + "\n").getBytes(StandardCharsets.UTF_8));
-    write(MANIFEST, bytes);
-  }
-
-  private void write(String name, byte[] bytes) throws IOException {
-    try (FileDraft draft = store.write(name)) {
-      draft.out().write(bytes);
-      draft.finish();
-    }
+    store.write(
+        CHECKSUM, (sha256(bytes) + "  " + MANIFEST + "\n").getBytes(StandardCharsets.UTF_8));
+    store.write(MANIFEST, bytes);
   }
 
   /// Reads the manifest and checks it against its checksum.

@@ -101,7 +101,8 @@ public record Chain(List<Link> links) {
         "no backup here is of "
             + new HlcTimestamp(timestamp)
             + "; there are those of "
-            + String.join(", ", links.stream().map(link -> link.manifest().moment()).toList()));
+            + String.join(", ", links.stream().map(link -> link.manifest().moment()).toList())
+            + ". Only a continuous backup restores other moments");
   }
 
   public long records() {

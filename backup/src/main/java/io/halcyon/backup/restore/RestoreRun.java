@@ -15,36 +15,37 @@ import java.util.stream.Gatherers;
 /// Restores a backup, with all that it adds to, into a cluster.
 ///
 /// Nothing is written before every file that is needed has been read and found whole. Then the
-/// backups are written one after the other, oldest first, each in key order. Tables are written
-/// where nobody sees them, and appear at the end, all at once. Key-value pairs appear as they are
-/// written; a restore of them that was interrupted is run again, with `overwrite`.
+/// backups are written one after the other, oldest first, each in key order, and then the log.
+/// Tables are written where nobody sees them, and appear at the end, all at once. Key-value pairs
+/// appear as they are written; a restore of them that was interrupted is run again, with
+/// `overwrite`.
 ///
 /// Used by one thread.
 public final class RestoreRun {
   /// What to restore.
   ///
-  /// @param from the newest backup
-  /// @param at packed timestamp of the backup in the chain to end with; 0: the newest
-  /// @param range of keys
-  /// @param tables names of the only tables to restore; empty: what is in the range
+  /// @param from a continuous backup, or the newest backup of a chain
+  /// @param at packed timestamp; 0: the latest
+  /// @param range of keys, if everything is selected
   /// @param overwrite whether key-value pairs may be there already
   public record Request(
-      BackupDirectory from, long at, KeyRange range, List<String> tables, boolean overwrite) {
-    public Request {
-      tables = List.copyOf(tables);
-    }
-  }
+      BackupDirectory from, long at, KeyRange range, Selection selection, boolean overwrite) {}
 
   /// What was done.
   ///
   /// @param timestamp packed; what the cluster holds now is of this moment
   /// @param written records, deletions included
-  public record Result(long timestamp, long written) {}
+  /// @param notes sentences about what was left out
+  public record Result(long timestamp, long written, List<String> notes) {}
 
   /// Each takes some megabytes of memory while it is read.
   private static final int SHARDS_MERGED_MAX = 16;
 
   private static final int RECORDS_UNTOLD_MAX = 100_000;
+
+  /// Of the log's changes that are sorted, and reduced to the last of each key, at a time.
+  private static final long CHANGE_BYTES_MAX =
+      Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
 
   private final BackupConnection connection;
   private final Request request;
@@ -65,12 +66,10 @@ public final class RestoreRun {
   /// @throws io.halcyon.core.failure.HalcyonException if the cluster failed, or cannot take the
   ///   tables: then key-value pairs may be written, and no table
   public Result run() throws IOException, InterruptedException {
-    Chain chain = Chain.of(request.from());
-    if (request.at() != 0) {
-      chain = chain.upTo(request.at());
-    }
+    RestorePoint point = RestorePoint.of(request.from(), request.at());
+    Chain chain = point.chain();
     KeyRange held = new KeyRange(chain.newest().start(), chain.newest().end());
-    boolean chosen = !request.tables().isEmpty();
+    boolean chosen = !request.selection().isAll();
     if (chosen ? !held.hasSql() : !request.range().isAll() && !held.covers(request.range())) {
       throw new BackupException("the backup does not have all keys that are to be restored");
     }
@@ -80,18 +79,21 @@ public final class RestoreRun {
     if (!request.overwrite()) {
       new TargetCheck(connection).requireNone(pairs);
     }
-    if (range.hasSql()) {
-      try (Tables tables = new Tables(connection, SavedCatalogRows.read(chain), request.tables())) {
-        load(chain, new Wanted(pairs, tables.numbers()));
-        tables.finish();
-      }
-    } else {
-      load(chain, new Wanted(pairs, Map.of()));
+    if (!range.hasSql()) {
+      point.forEachChange(_ -> {});
+      load(point, new Wanted(pairs, Map.of()));
+      return new Result(point.timestamp(), written, List.of());
     }
-    return new Result(chain.newest().timestamp(), written);
+    try (Tables tables = new Tables(connection, point.catalog(), request.selection())) {
+      load(point, new Wanted(pairs, tables.numbers()));
+      tables.finish();
+      return new Result(point.timestamp(), written, tables.notes());
+    }
   }
 
-  private void load(Chain chain, Wanted wanted) throws IOException, InterruptedException {
+  /// @param point whose log is verified
+  private void load(RestorePoint point, Wanted wanted) throws IOException, InterruptedException {
+    Chain chain = point.chain();
     var _ = new Verification(chain, wanted::meets, watcher).run();
     double all = Math.max(1, chain.records());
     // What a later backup has of a key replaces what an earlier one has.
@@ -100,6 +102,27 @@ public final class RestoreRun {
       for (var some : shards.stream().gather(Gatherers.windowFixed(SHARDS_MERGED_MAX)).toList()) {
         load(link, some, wanted, all);
       }
+    }
+    LatestRecords changes = new LatestRecords();
+    point.forEachChange(record -> {
+      if (wanted.contains(record)) {
+        changes.put(record);
+      }
+      if (changes.bytes() >= CHANGE_BYTES_MAX) {
+        load(changes, wanted);
+      }
+      if (++read % RECORDS_UNTOLD_MAX == 0) {
+        watcher.at(read, -1);
+      }
+    });
+    load(changes, wanted);
+  }
+
+  /// Returns when all are committed, since the next changes may be of the same keys.
+  private void load(LatestRecords changes, Wanted wanted) throws InterruptedException {
+    try (Loading loading = new Loading(connection, false)) {
+      changes.drain(record -> loading.add(record, wanted));
+      written += loading.finish();
     }
   }
 

@@ -1,9 +1,11 @@
 package io.halcyon.backup.restore;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.backup.BackupException;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.BeginTablesRequest;
+import io.halcyon.proto.v1.BeginTablesResponse;
 import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.SavedTables;
@@ -31,26 +33,32 @@ final class Tables implements AutoCloseable {
   private final BackupConnection connection;
   private final SavedTables saved;
   private final Map<Integer, Integer> numbers;
+  private final List<String> notes;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread keeper;
   private volatile @Nullable HalcyonException lost;
 
   /// @param catalog the backup's, as records
-  /// @param names of tables; none for all
   /// @throws HalcyonException if the cluster cannot take them
-  Tables(BackupConnection connection, byte[] catalog, List<String> names) throws IOException {
+  Tables(BackupConnection connection, byte[] catalog, Selection selection) throws IOException {
     boolean large = catalog.length > PLAIN_BYTES_MAX;
     this.connection = connection;
     this.saved =
         SavedTables.newBuilder()
             .setCatalog(large ? gzip(catalog) : ByteString.copyFrom(catalog))
             .setGzip(large)
-            .addAllNames(names)
+            .addAllNames(selection.tables())
+            .setDatabase(selection.database())
+            .setNewName(selection.newName())
             .build();
-    this.numbers =
-        connection
-            .beginTables(BeginTablesRequest.newBuilder().setTables(saved).build())
-            .getNumbersMap();
+    BeginTablesResponse begun =
+        connection.beginTables(BeginTablesRequest.newBuilder().setTables(saved).build());
+    if (!begun.getSelectionUnderstood()
+        && !(selection.database() + selection.newName()).isEmpty()) {
+      throw new BackupException("a router is too old for --database and --as; upgrade all routers");
+    }
+    this.numbers = begun.getNumbersMap();
+    this.notes = List.copyOf(begun.getNotesList());
     this.keeper = Thread.ofVirtual().name("halcyon-restore-keep").start(this::keep);
   }
 
@@ -65,6 +73,11 @@ final class Tables implements AutoCloseable {
   /// Returns what the numbers of SQL's keys are replaced by.
   Map<Integer, Integer> numbers() {
     return numbers;
+  }
+
+  /// Returns sentences about what is left out.
+  List<String> notes() {
+    return notes;
   }
 
   private void keep() {

@@ -39,6 +39,10 @@ final class Wanted {
     return ByteBuffer.wrap(key).getInt(1);
   }
 
+  boolean contains(RecordReader record) {
+    return record.isSql() ? numbers.containsKey(record.number()) : pairs.contains(record);
+  }
+
   /// Adds a record to others if it is wanted; returns whether it is.
   boolean copy(RecordReader record, RecordWriter to) {
     if (record.isSql()) {

@@ -2,6 +2,7 @@ package io.halcyon.backup.rpc;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -15,10 +16,13 @@ import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.FinishTablesResponse;
+import io.halcyon.proto.v1.HistoryGrpc;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
+import io.halcyon.proto.v1.ProtectHistoryRequest;
+import io.halcyon.proto.v1.RecordBackupRequest;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.rpc.EventLoops;
@@ -35,7 +39,7 @@ import java.util.function.Function;
 /// what may pass is tried again, at the next router, for `patience`.
 ///
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
-public final class BackupConnection implements Exports, AutoCloseable {
+public final class BackupConnection implements Exports, BackupRegistry, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
@@ -81,7 +85,34 @@ public final class BackupConnection implements Exports, AutoCloseable {
     return call(stub -> stub.finishTables(request));
   }
 
+  @Override
+  public void protect(String schedule, long timestamp) {
+    var request =
+        ProtectHistoryRequest.newBuilder()
+            .setName("backup " + schedule)
+            .setTimestamp(timestamp)
+            .build();
+    var _ = call(HistoryGrpc::newBlockingStub, stub -> stub.protectHistory(request));
+  }
+
+  @Override
+  public void record(String place, long oldest, long newest, boolean continuous) {
+    var request =
+        RecordBackupRequest.newBuilder()
+            .setPlace(place)
+            .setOldestTimestamp(oldest)
+            .setTimestamp(newest)
+            .setContinuous(continuous)
+            .build();
+    var _ = call(HistoryGrpc::newBlockingStub, stub -> stub.recordBackup(request));
+  }
+
   private <T> T call(Function<BackupGrpc.BackupBlockingStub, T> call) {
+    return call(BackupGrpc::newBlockingStub, call);
+  }
+
+  private <S extends AbstractStub<S>, T> T call(
+      Function<ManagedChannel, S> service, Function<S, T> call) {
     // From the first failure on: a router that hangs must not use it up.
     Long end = null;
     Duration pause = PAUSE_MIN;
@@ -89,7 +120,8 @@ public final class BackupConnection implements Exports, AutoCloseable {
       ManagedChannel channel = channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
       try {
         return call.apply(
-            BackupGrpc.newBlockingStub(channel)
+            service
+                .apply(channel)
                 .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
       } catch (StatusRuntimeException e) {
         Failure failure = Failures.fromException(e);

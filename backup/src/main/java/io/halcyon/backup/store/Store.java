@@ -34,6 +34,14 @@ public interface Store {
   /// Begins a file.
   FileDraft write(String name) throws IOException;
 
+  /// Writes a small file.
+  default void write(String name, byte[] bytes) throws IOException {
+    try (FileDraft draft = write(name)) {
+      draft.out().write(bytes);
+      draft.finish();
+    }
+  }
+
   /// Returns whether there is nothing at all.
   boolean isEmpty() throws IOException;
 

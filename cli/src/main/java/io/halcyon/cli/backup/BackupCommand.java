@@ -1,17 +1,18 @@
 package io.halcyon.cli.backup;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.continuous.Archive;
+import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.create.BackupRun;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
-import io.halcyon.backup.restore.Chain;
-import io.halcyon.backup.restore.Verification;
 import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,9 +35,10 @@ import picocli.CommandLine.Spec;
     header = "Creates, lists and verifies backups of a running cluster.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  halcyon backup create --to /backups/monday",
-      "  halcyon backup create --to /backups/tuesday --incremental-from /backups/monday",
+      "  halcyon backup create --to /backups/monday --schedule daily",
+      "  halcyon backup create --to /backups/tuesday --incremental-from /backups/monday --schedule daily",
       "  halcyon backup create --to s3://backups/shop/monday --encrypt-key-file backup.key",
+      "  halcyon backup continuous --in /backups/shop",
       "  halcyon backup list /backups",
       "  halcyon backup verify /backups/tuesday",
       "  halcyon restore --from /backups/tuesday"
@@ -54,9 +56,11 @@ public final class BackupCommand implements Runnable {
     line.addSubcommand(new Create(terminal));
     line.addSubcommand(new ListThem(terminal));
     line.addSubcommand(new Show(terminal));
-    line.addSubcommand(new Verify(terminal));
+    line.addSubcommand(new VerifyBackupCommand(terminal));
     line.addSubcommand(new TryCommand(terminal));
     line.addSubcommand(new RotateCommand(terminal));
+    line.addSubcommand(new ContinuousCommand(terminal));
+    line.addSubcommand(new HistoryCommand(terminal));
     return line;
   }
 
@@ -72,6 +76,7 @@ public final class BackupCommand implements Runnable {
       description = "Writes are not blocked. Writes after the backup's timestamp are not included.")
   static final class Create implements Callable<Integer> {
     @Mixin private final BackupOptions options = new BackupOptions();
+    @Mixin private final PrefixOption prefix = new PrefixOption();
     @Mixin private final PlaceOptions places = new PlaceOptions();
     private final Terminal terminal;
 
@@ -99,9 +104,16 @@ public final class BackupCommand implements Runnable {
         paramLabel = "PLACE",
         description = {
           "Take an incremental backup on top of this base, which must be within the GC "
-              + "window. A restore needs both backups, at the same relative locations."
+              + "window or the latest of a --schedule. A restore needs both backups, at the same relative locations."
         })
     private @Nullable String base;
+
+    @Option(
+        names = "--schedule",
+        paramLabel = "NAME",
+        description =
+            "Protect the history since this backup from garbage collection, so that the next backup with this NAME can be incremental. Needs cluster version 15.")
+    private @Nullable String schedule;
 
     Create(Terminal terminal) {
       this.terminal = terminal;
@@ -115,11 +127,16 @@ public final class BackupCommand implements Runnable {
         BackupDirectory target = places.at(to);
         BackupDirectory earlier = base == null ? null : places.at(base);
         BackupRun.Request request =
-            new BackupRun.Request(target, options.timestamp(at), earlier, options.range());
+            new BackupRun.Request(target, options.timestamp(at), earlier, prefix.range());
         Manifest manifest = new BackupRun(connection, request, progress::at).run();
         Duration took = progress.elapsed();
         progress.clear();
         SeriesFolders.keepManual(target);
+        Registration registration = new Registration(connection, terminal);
+        if (schedule != null) {
+          registration.protect(schedule, manifest.timestamp());
+        }
+        registration.record(target, manifest.timestamp(), manifest.timestamp());
         if (earlier != null) {
           keepBase(earlier, target);
         }
@@ -172,17 +189,21 @@ public final class BackupCommand implements Runnable {
     public Integer call() throws IOException {
       record Found(BackupDirectory directory, Manifest manifest) {}
       List<Found> found = new ArrayList<>();
+      List<Row> windows = new ArrayList<>();
       try (places) {
         BackupDirectory top = places.at(place);
         List<BackupDirectory> candidates = new ArrayList<>(List.of(top));
         top.store().below().forEach(store -> candidates.add(top.at(store.place())));
         for (BackupDirectory candidate : candidates) {
-          if (candidate.isBackup()) {
-            try {
+          try {
+            Archive archive = new Archive(candidate);
+            if (candidate.isBackup()) {
               found.add(new Found(candidate, candidate.manifest()));
-            } catch (BackupException damaged) {
-              terminal.err().println("warning: " + damaged.getMessage());
+            } else if (archive.exists()) {
+              windows.addAll(Reports.windows(archive.timeline(), terminal));
             }
+          } catch (BackupException damaged) {
+            terminal.err().println("warning: " + damaged.getMessage());
           }
         }
       }
@@ -190,14 +211,17 @@ public final class BackupCommand implements Runnable {
       Printer printer = new Printer(terminal, output.format);
       printer.rows(
           found.stream().map(one -> Reports.row(one.directory(), one.manifest())).toList());
-      if (found.isEmpty() && !printer.isJson()) {
+      printer.rows(windows);
+      if (found.isEmpty() && windows.isEmpty() && !printer.isJson()) {
         terminal.out().println("(none)");
       }
       return 0;
     }
   }
 
-  @Command(name = "show", header = "Shows a backup and its files.")
+  @Command(
+      name = "show",
+      header = "Shows a backup and its files, or the moments that a continuous backup can restore.")
   static final class Show implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final PlaceOptions places = new PlaceOptions();
@@ -210,10 +234,26 @@ public final class BackupCommand implements Runnable {
       this.terminal = terminal;
     }
 
+    private void show(Timeline timeline) {
+      timeline.requireFull();
+      Printer printer = new Printer(terminal, output.format);
+      printer.rows(Reports.windows(timeline, terminal));
+      if (!printer.isJson()) {
+        terminal.out().println();
+        printer.rows(
+            Lists.map(timeline.fulls(), full -> Reports.row(full.directory(), full.manifest())));
+      }
+    }
+
     @Override
     public Integer call() throws IOException {
       try (places) {
         BackupDirectory directory = places.at(place);
+        Archive archive = new Archive(directory);
+        if (archive.exists()) {
+          show(archive.timeline());
+          return 0;
+        }
         Manifest manifest = directory.manifest();
         List<Row> files = manifest.files().stream().map(Reports::row).toList();
         Printer printer = new Printer(terminal, output.format);
@@ -224,45 +264,6 @@ public final class BackupCommand implements Runnable {
           terminal.out().println();
           printer.rows(files);
         }
-        return 0;
-      }
-    }
-  }
-
-  @Command(name = "verify", header = "Verifies every checksum of a backup and of its base backups.")
-  static final class Verify implements Callable<Integer> {
-    @Mixin private final Output output = new Output();
-    @Mixin private final PlaceOptions places = new PlaceOptions();
-    private final Terminal terminal;
-
-    @Parameters(paramLabel = "PLACE", description = "The backup's directory or s3://BUCKET/PATH.")
-    private String place = "";
-
-    Verify(Terminal terminal) {
-      this.terminal = terminal;
-    }
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-      try (places;
-          var progress = new Progress(terminal, "records")) {
-        Chain chain = Chain.of(places.at(place));
-        long records = new Verification(chain, _ -> true, progress::at).run();
-        Duration took = progress.elapsed();
-        progress.clear();
-        new Printer(terminal, output.format)
-            .single(
-                Row.of("place", chain.links().getLast().directory().store().place())
-                    .with("backups", chain.links().size())
-                    .with("timestamp", chain.newest().moment())
-                    .with("records", records)
-                    .with("bytes", chain.recordBytes()),
-                "whole: %,d records of %d backup%s, %s"
-                    .formatted(
-                        records,
-                        chain.links().size(),
-                        chain.links().size() == 1 ? "" : "s",
-                        Reports.speed(chain.recordBytes(), took)));
         return 0;
       }
     }

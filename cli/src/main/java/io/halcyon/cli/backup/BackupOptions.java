@@ -1,16 +1,12 @@
 package io.halcyon.cli.backup;
 
-import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.cli.connection.RouterOptions;
-import io.halcyon.cli.connection.Timestamps;
-import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.OutputFormat;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -21,15 +17,6 @@ final class BackupOptions {
   private CommandSpec spec;
 
   @Mixin private RouterOptions shared = new RouterOptions();
-
-  @Option(
-      names = "--prefix",
-      paramLabel = "PREFIX",
-      description = "Only key-value pairs with this prefix; no SQL data.")
-  private @Nullable String prefix;
-
-  @Option(names = "--hex", description = "The prefix is written in hexadecimal.")
-  private boolean hex;
 
   BackupConnection connect(Duration patience) {
     try {
@@ -43,24 +30,9 @@ final class BackupOptions {
     return shared.format();
   }
 
-  KeyRange range() {
-    if (prefix == null) {
-      return KeyRange.ALL;
-    }
-    try {
-      return KeyRange.prefix((hex ? Bytes.HEX : Bytes.TEXT).read(prefix));
-    } catch (IllegalArgumentException e) {
-      throw wrong(e);
-    }
-  }
-
   /// Returns a packed timestamp; 0 if none was typed.
   long timestamp(@Nullable String typed) {
-    try {
-      return typed == null ? 0 : Timestamps.read(typed).packed();
-    } catch (IllegalArgumentException e) {
-      throw wrong(e);
-    }
+    return Moments.option(typed, spec);
   }
 
   private ParameterException wrong(IllegalArgumentException e) {

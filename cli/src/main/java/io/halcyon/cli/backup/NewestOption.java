@@ -1,8 +1,11 @@
 package io.halcyon.cli.backup;
 
+import io.halcyon.backup.continuous.Archive;
+import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.series.Series;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /// The option that chooses from a series of backups: a picocli mixin.
@@ -14,6 +17,23 @@ final class NewestOption {
 
   /// Returns the backup that is meant by a place.
   BackupDirectory of(BackupDirectory place) throws IOException {
-    return newest ? new Series(place).newest() : place;
+    if (!newest) {
+      return place;
+    }
+    Series series = new Series(place);
+    Archive archive = new Archive(place);
+    if (!archive.exists()) {
+      return series.newest();
+    }
+    // A rotation may have used the place before or since.
+    List<Series.Member> members = series.members();
+    if (members.isEmpty()) {
+      return place;
+    }
+    Timeline timeline = archive.timeline();
+    return timeline.fulls().isEmpty()
+            || timeline.latest() < members.getLast().manifest().timestamp()
+        ? series.newest()
+        : place;
   }
 }

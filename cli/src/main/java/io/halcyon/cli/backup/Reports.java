@@ -1,12 +1,18 @@
 package io.halcyon.cli.backup;
 
+import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Lists;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /// Backups as rows and as sentences.
@@ -25,6 +31,26 @@ final class Reports {
         .with("id", manifest.id())
         .with("base", base == null ? null : base.id())
         .with("cluster", manifest.clusterId());
+  }
+
+  /// Returns a row for each restorable window of a continuous backup, and warns of gaps.
+  static List<Row> windows(Timeline timeline, Terminal terminal) {
+    timeline.problems().forEach(problem -> terminal.report("warning: " + problem));
+    return Lists.map(
+        timeline.windows(),
+        window ->
+            Row.of("place", timeline.archive().name())
+                .with("kind", "continuous")
+                // Rounded up, so that the time shown can be restored.
+                .with("from", Timeline.time(window.from() + HlcTimestamp.packMillis(1) - 1))
+                .with("to", Timeline.time(window.to()))
+                .with("timestamp", new HlcTimestamp(window.to()).toString())
+                .with("lag_seconds", ageMillis(window.to()) / 1_000)
+                .with("cluster", timeline.baseOf(window.to()).manifest().clusterId()));
+  }
+
+  static long ageMillis(long timestamp) {
+    return Math.max(0, SystemClock.INSTANCE.millis() - HlcTimestamp.millisOf(timestamp));
   }
 
   static Row row(DataFile file) {

@@ -1,17 +1,23 @@
 package io.halcyon.cli.backup;
 
+import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.restore.RestoreRun;
+import io.halcyon.backup.restore.Selection;
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,11 +26,11 @@ import picocli.CommandLine.Option;
 /// Writes a backup into a cluster.
 @Command(
     name = "restore",
-    header = "Restores a full or incremental backup, or selected tables from it.",
+    header = "Restores a cluster, a database or tables from a backup.",
     description = {
       "Every file is verified before anything is written. The cluster may have a "
           + "different number of shards than the source. It must be empty unless you restore "
-          + "selected tables.",
+          + "a database or tables.",
       "Tables become visible atomically at the end. Repeat an interrupted restore of "
           + "key-value pairs with --overwrite."
     },
@@ -33,13 +39,16 @@ import picocli.CommandLine.Option;
       "  halcyon restore --from /backups/tuesday",
       "  halcyon restore --from s3://backups/shop/tuesday --encrypt-key-file backup.key",
       "  halcyon restore --newest --from s3://backups/shop",
-      "  halcyon restore --from /backups/tuesday --at 1764000000000.3",
+      "  halcyon restore --from /backups/shop --at '2026-01-31 12:00 UTC'",
+      "  halcyon restore --from /backups/shop --at '10 minutes ago' --table orders --as orders_old",
+      "  halcyon restore --from /backups/shop --at 1764000000000.3 --database shop --as shop_old",
       "  halcyon restore --from /backups/tuesday --table sales.orders --table sales.lines",
       "  halcyon restore --from /backups/tuesday --table shop.public.users",
       "  halcyon restore --from /backups/tuesday --prefix country/ --overwrite"
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
+  @Mixin private final PrefixOption prefix = new PrefixOption();
   @Mixin private final PlaceOptions places = new PlaceOptions();
   @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
@@ -55,8 +64,11 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--at",
-      paramLabel = "TIMESTAMP",
-      description = "Timestamp of an earlier backup in the chain. Default: this backup's.")
+      paramLabel = "TIME",
+      description =
+          "Any moment of a continuous backup, or the timestamp of a backup in a chain: "
+              + Moments.HELP
+              + " Default: the latest.")
   private @Nullable String at;
 
   @Option(
@@ -71,6 +83,20 @@ public final class RestoreCommand implements Callable<Integer> {
   private List<String> tables = List.of();
 
   @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description =
+          "Restore only this database, with its owners and privileges, next to the existing ones.")
+  private @Nullable String database;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description =
+          "A new name for the database, or [SCHEMA.]TABLE for the only table. A renamed table has no foreign keys to other tables.")
+  private @Nullable String newName;
+
+  @Option(
       names = "--overwrite",
       description = "Overwrite existing key-value pairs; keys that are not in the backup are kept.")
   private boolean overwrite;
@@ -79,33 +105,55 @@ public final class RestoreCommand implements Callable<Integer> {
     this.terminal = terminal;
   }
 
+  private Selection selection() {
+    if (Stream.of(!tables.isEmpty(), database != null, !prefix.range().isAll())
+            .filter(given -> given)
+            .count()
+        > 1) {
+      throw options.wrong("--database, --table and --prefix exclude each other");
+    }
+    if ("".equals(database) || "".equals(newName)) {
+      throw options.wrong("--database and --as need a name");
+    }
+    if (newName != null && database == null && tables.size() != 1) {
+      throw options.wrong("--as needs --database or exactly one --table");
+    }
+    return new Selection(
+        tables, Objects.requireNonNullElse(database, ""), Objects.requireNonNullElse(newName, ""));
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!tables.isEmpty() && !options.range().isAll()) {
-      throw options.wrong("--table and --prefix exclude each other");
-    }
+    Selection selection = selection();
     try (places;
         var connection = options.connect(places.patience());
         var progress = new Progress(terminal, "records")) {
       BackupDirectory backup = newest.of(places.at(from));
       RestoreRun.Request request =
-          new RestoreRun.Request(backup, options.timestamp(at), options.range(), tables, overwrite);
+          new RestoreRun.Request(
+              backup, options.timestamp(at), prefix.range(), selection, overwrite);
       RestoreRun.Result result = new RestoreRun(connection, request, progress::at).run();
       Duration took = progress.elapsed();
       progress.clear();
+      String notes =
+          String.join(
+              "", Lists.map(result.notes(), note -> "\nnote: " + ControlCharacters.oneLine(note)));
       String moment = new HlcTimestamp(result.timestamp()).toString();
       new Printer(terminal, options.format())
           .single(
               Row.of("timestamp", moment)
                   .with("written", result.written())
-                  .with("place", backup.store().place()),
+                  .with("place", backup.store().place())
+                  .with("notes", result.notes()),
               String.format(
                   Locale.ROOT,
-                  "restored what the cluster held at %s: %,d records in %.1f s, from %s",
+                  "restored what the cluster held at %s (%s): %,d records in %.1f s, from %s%s",
                   moment,
+                  Timeline.time(result.timestamp()),
                   result.written(),
                   took.toMillis() / 1e3,
-                  backup.store().place()));
+                  backup.store().place(),
+                  notes));
       return 0;
     }
   }

@@ -1,5 +1,6 @@
 package io.halcyon.cli.backup;
 
+import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.create.BackupRun;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
@@ -28,8 +29,7 @@ import picocli.CommandLine.Option;
     header = "Takes the next backup of a series and deletes expired ones.",
     description = {
       "Each backup goes to a subdirectory named after its time. It is incremental "
-          + "unless the last full backup is too old or the previous backup is older than the "
-          + "GC window.",
+          + "unless the last full backup is too old or the history since the previous backup is gone. The cluster protects that history for node.replica.protection-max.",
       "Backups that this command did not create are kept, as are the bases of remaining"
           + " backups."
     },
@@ -37,6 +37,7 @@ import picocli.CommandLine.Option;
     footer = "  halcyon backup rotate --in s3://backups/shop --full-every 7d --keep 30d")
 final class RotateCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
+  @Mixin private final PrefixOption prefix = new PrefixOption();
   @Mixin private final PlaceOptions places = new PlaceOptions();
   private final Terminal terminal;
 
@@ -78,14 +79,18 @@ final class RotateCommand implements Callable<Integer> {
     try (places;
         BackupConnection connection = options.connect(places.patience());
         var progress = new Progress(terminal, "records")) {
-      Series series = new Series(places.at(place));
+      BackupDirectory root = places.at(place);
+      Series series = new Series(root);
       String cluster = connection.begin(BeginExportRequest.getDefaultInstance()).getClusterId();
       BackupDirectory base = Series.base(series.members(), cluster, fullEvery, now());
       BackupDirectory target = series.next(now());
       Manifest manifest = take(connection, target, base, progress);
       Duration took = progress.elapsed();
       progress.clear();
+      Registration registration = new Registration(connection, terminal);
+      registration.protect(root.store().place(), manifest.timestamp());
       List<String> deleted = series.expire(keep, now());
+      registration.record(root, new Archive(root).oldest(), manifest.timestamp());
       String more = deleted.isEmpty() ? "" : "; deleted " + String.join(", ", deleted);
       new Printer(terminal, options.format())
           .single(
@@ -102,7 +107,7 @@ final class RotateCommand implements Callable<Integer> {
       Progress progress)
       throws IOException, InterruptedException {
     try {
-      BackupRun.Request request = new BackupRun.Request(target, 0, base, options.range());
+      BackupRun.Request request = new BackupRun.Request(target, 0, base, prefix.range());
       return new BackupRun(connection, request, progress::at).run();
     } catch (HalcyonException e) {
       if (base == null || !(e.failure() instanceof Failure.OutOfRange)) {

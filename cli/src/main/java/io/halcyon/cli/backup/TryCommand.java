@@ -3,6 +3,7 @@ package io.halcyon.cli.backup;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.restore.RestoreRun;
+import io.halcyon.backup.restore.Selection;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
@@ -14,13 +15,15 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// Proves that a backup can be restored, by doing it.
 @Command(
@@ -51,6 +54,16 @@ final class TryCommand implements Callable<Integer> {
       description = "table or json (${DEFAULT-VALUE}).")
   private OutputFormat format = OutputFormat.TABLE;
 
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "The moment, as for halcyon restore. Default: the latest.")
+  private @Nullable String at;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // set by picocli
+  private CommandSpec spec;
+
   TryCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -61,7 +74,8 @@ final class TryCommand implements Callable<Integer> {
         var progress = new Progress(terminal, "records")) {
       BackupDirectory backup = newest.of(places.at(place));
       RestoreRun.Request request =
-          new RestoreRun.Request(backup, 0, KeyRange.ALL, List.of(), false);
+          new RestoreRun.Request(
+              backup, Moments.option(at, spec), KeyRange.ALL, Selection.ALL, false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), PATIENCE)) {

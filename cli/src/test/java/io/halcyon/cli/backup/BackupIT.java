@@ -19,7 +19,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +38,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.auth.AuthenticationType;
-import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -505,7 +501,7 @@ class BackupIT {
     client.put("inc/short", "lived", Duration.ofMinutes(30));
     String key =
         "--encrypt-key-file=" + Files.writeString(directory.resolve("key"), "0f".repeat(32));
-    try (AutoCloseable _ = s3Server()) {
+    try (AutoCloseable _ = LocalBucket.start(directory)) {
       String place = "s3://backups/shop/";
       create(place + "full", "--prefix=inc/", key);
       client.delete("inc/1");
@@ -537,32 +533,6 @@ class BackupIT {
         assertThat(pairs(other.client(), "", ReadOptions.LINEARIZABLE)).isEqualTo(now);
       }
     }
-  }
-
-  /// Starts a server with an empty bucket, and tells the S3 client where it is and who we are.
-  private AutoCloseable s3Server() throws Exception {
-    FilesystemNio2BlobStore buckets =
-        new FilesystemNio2BlobStore(Files.createDirectory(directory.resolve("s3")).toString());
-    buckets.createContainer("backups");
-    S3Proxy server =
-        S3Proxy.builder()
-            .endpoint(URI.create("http://127.0.0.1:0"))
-            .awsAuthentication(AuthenticationType.AWS_V4, "somebody", "secret")
-            .blobStore(buckets)
-            .build();
-    server.start();
-    Map<String, String> settings =
-        Map.of(
-            "aws.endpointUrl", "http://127.0.0.1:" + server.getPort(),
-            "aws.region", "us-east-1",
-            "aws.disableEc2Metadata", "true",
-            "aws.accessKeyId", "somebody",
-            "aws.secretAccessKey", "secret");
-    settings.forEach(System::setProperty);
-    return () -> {
-      settings.keySet().forEach(System::clearProperty);
-      server.stop();
-    };
   }
 
   @Test

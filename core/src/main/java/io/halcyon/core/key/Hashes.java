@@ -23,6 +23,11 @@ public final class Hashes {
     return XXH3.hashBytesToInt(bytes, offset, length);
   }
 
+  /// Returns 64 bits, for tables that keep only the hash.
+  public static long wide(byte[] bytes) {
+    return XXH3.hashBytesToLong(bytes);
+  }
+
   /// Multiplicative hashing: Knuth, The Art of Computer Programming, volume 3, 6.4.
   public static int of(long number) {
     return Long.hashCode(number * GOLDEN_RATIO);

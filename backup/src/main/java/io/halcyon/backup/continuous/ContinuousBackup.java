@@ -1,0 +1,163 @@
+package io.halcyon.backup.continuous;
+
+import io.halcyon.backup.BackupException;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.rpc.BackupRegistry;
+import io.halcyon.backup.rpc.Exports;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.BeginExportRequest;
+import io.halcyon.proto.v1.BeginExportResponse;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Writes an {@link Archive}: each round appends a segment with all changes since the last one.
+///
+/// All state is in the archive, so a new process continues where its files end. The cluster
+/// protects the history since then. If that is gone all the same, the gap is reported and a full
+/// backup starts a new window.
+///
+/// Used by one thread; {@link #release} by any.
+public final class ContinuousBackup implements AutoCloseable {
+  private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(20);
+
+  /// Each report changes the cluster state, which is sent to every process.
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(25);
+
+  /// @param keep how far back moments stay restorable
+  public record Retention(Duration fullEvery, Duration keep) {}
+
+  /// Hears what happens, on any thread.
+  public interface Listener {
+    void segment(Segment segment, long records);
+
+    void fullBackup(Manifest manifest);
+
+    void gap(String message);
+  }
+
+  private final Exports cluster;
+  private final BackupRegistry registry;
+  private final Archive archive;
+  private final Listener listener;
+  private final WriterLease lease;
+  private final FullBackups fulls;
+  private String clusterId = "";
+
+  /// The end of the newest window; 0 if there is none.
+  private long head;
+
+  private long reported;
+
+  public ContinuousBackup(
+      Exports cluster,
+      BackupRegistry registry,
+      Archive archive,
+      Retention retention,
+      Listener listener) {
+    this.cluster = cluster;
+    this.registry = registry;
+    this.archive = archive;
+    this.listener = listener;
+    this.lease = new WriterLease(archive, LEASE_TIMEOUT);
+    this.fulls = new FullBackups(cluster, archive, retention, listener);
+  }
+
+  /// Becomes the archive's writer.
+  ///
+  /// @throws BackupException if it has another writer, another key, or is of another cluster
+  public void open() throws IOException, InterruptedException {
+    BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
+    SegmentExport.requireReadable(cluster, now);
+    clusterId = now.getClusterId();
+    archive.create();
+    lease.acquire();
+    Timeline timeline = archive.timeline();
+    if (!timeline.fulls().isEmpty()) {
+      clusterId = timeline.fulls().getLast().manifest().clusterId();
+      requireSameCluster(now);
+      fulls.resumeFrom(timeline.fulls().getLast());
+      head = timeline.windows().getLast().to();
+    }
+  }
+
+  private void requireSameCluster(BeginExportResponse now) {
+    if (!now.getClusterId().equals(clusterId)) {
+      throw new BackupException(
+          "%s is the backup of another cluster (%s, and this is %s); choose a new location"
+              .formatted(archive.name(), clusterId, now.getClusterId()));
+    }
+  }
+
+  /// Backs up everything that was acknowledged before the call. May be called again after a
+  /// failure.
+  ///
+  /// @throws BackupException if this process must not go on
+  public void round() throws IOException, InterruptedException {
+    lease.requireHeld();
+    BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
+    requireSameCluster(now);
+    if (now.getAtTimestamp() <= head) {
+      return;
+    }
+    if (head == 0 || !append(now)) {
+      fulls.takeNow(now.getAtTimestamp());
+      reported = 0;
+    }
+    head = now.getAtTimestamp();
+    try {
+      if (reported <= FullBackups.minus(head, REPORT_EVERY)) {
+        report();
+      }
+    } finally {
+      fulls.startIfDue(head);
+    }
+  }
+
+  /// Returns false if the cluster no longer has the changes.
+  private boolean append(BeginExportResponse now) throws IOException, InterruptedException {
+    Segment segment = new Segment(head, now.getAtTimestamp());
+    try {
+      listener.segment(segment, new SegmentExport(cluster, archive.log(), segment).run(now));
+      return true;
+    } catch (HalcyonException e) {
+      if (!(e.failure() instanceof Failure.OutOfRange)) {
+        throw e;
+      }
+      // A node whose clock is far behind refuses the segment's end alike, and that is no gap.
+      SegmentExport.requireReadable(cluster, now);
+      listener.gap(
+          "%s has a gap from %s to %s, because the cluster no longer has that history (%s); taking a full backup"
+              .formatted(
+                  archive.name(),
+                  Timeline.time(head),
+                  Timeline.time(segment.until()),
+                  e.getMessage()));
+      return false;
+    }
+  }
+
+  private void report() {
+    registry.protect(archive.name(), head);
+    registry.record(archive.name(), fulls.oldest(), head, true);
+    reported = head;
+  }
+
+  /// Waits for a running full backup, and tells the cluster where the archive ends.
+  public void finish() throws IOException, InterruptedException {
+    fulls.await();
+    report();
+  }
+
+  /// Lets the next writer start at once; for a process that is about to exit.
+  public void release() throws IOException {
+    lease.close();
+  }
+
+  @Override
+  public void close() throws IOException {
+    fulls.close();
+    lease.close();
+  }
+}

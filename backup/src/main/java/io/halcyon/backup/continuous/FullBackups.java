@@ -1,0 +1,119 @@
+package io.halcyon.backup.continuous;
+
+import io.halcyon.backup.BackupException;
+import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.Tasks;
+import io.halcyon.backup.create.BackupRun;
+import io.halcyon.backup.rpc.Exports;
+import io.halcyon.core.hlc.HlcTimestamp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the full backups of an archive and deletes what has expired, beside the writing of the
+/// log. Times are the cluster's timestamps, so a wrong local clock deletes nothing.
+///
+/// Used by one thread, which starts one other at a time.
+final class FullBackups implements AutoCloseable {
+  /// Between expiry runs, and before a failed backup is tried again.
+  private static final Duration CHECK_EVERY = Duration.ofMinutes(10);
+
+  private final Exports cluster;
+  private final Archive archive;
+  private final ContinuousBackup.Retention retention;
+  private final ContinuousBackup.Listener listener;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("halcyon-backup-full").factory());
+  private @Nullable Future<Boolean> running;
+  private long checked;
+  private volatile long newest;
+  private volatile long oldest;
+
+  FullBackups(
+      Exports cluster,
+      Archive archive,
+      ContinuousBackup.Retention retention,
+      ContinuousBackup.Listener listener) {
+    this.cluster = cluster;
+    this.archive = archive;
+    this.retention = retention;
+    this.listener = listener;
+  }
+
+  static long minus(long timestamp, Duration time) {
+    return time.toMillis() >= HlcTimestamp.millisOf(timestamp)
+        ? 0
+        : timestamp - HlcTimestamp.packMillis(time.toMillis());
+  }
+
+  void resumeFrom(Timeline.Full last) {
+    newest = last.timestamp();
+  }
+
+  /// Returns the timestamp of the oldest backup; 0 until it is known.
+  long oldest() {
+    return oldest;
+  }
+
+  /// Takes a full backup on this thread.
+  void takeNow(long at) throws IOException, InterruptedException {
+    await();
+    take(at);
+  }
+
+  private void take(long at) throws IOException, InterruptedException {
+    archive.deleteUnfinished();
+    var request = new BackupRun.Request(archive.full(at), at, null, KeyRange.ALL);
+    try {
+      listener.fullBackup(new BackupRun(cluster, request, (_, _) -> {}).run());
+    } catch (BackupException e) {
+      // As when rebalancing outruns it, which is no reason to end the log.
+      throw new IOException("a full backup failed: " + e.getMessage(), e);
+    }
+    newest = at;
+  }
+
+  /// Starts what is due, or throws what the last run threw.
+  ///
+  /// @param head the end of the log
+  void startIfDue(long head) throws IOException, InterruptedException {
+    if (running != null && !running.isDone()) {
+      return;
+    }
+    await();
+    boolean due = newest <= minus(head, retention.fullEvery());
+    boolean tried = newest <= minus(checked, retention.fullEvery());
+    if ((due && !tried) || checked <= minus(head, CHECK_EVERY)) {
+      checked = head;
+      running =
+          thread.submit(() -> {
+            // First too, so that a full disk gets the room that it can.
+            archive.expire(minus(head, retention.keep()));
+            if (due) {
+              take(head);
+              archive.expire(minus(head, retention.keep()));
+            }
+            oldest = archive.oldest();
+            return true;
+          });
+    }
+  }
+
+  /// Waits for what was started, and throws what it threw.
+  void await() throws IOException, InterruptedException {
+    Future<Boolean> last = running;
+    running = null;
+    if (last != null) {
+      var _ = Tasks.await(last, () -> {});
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    thread.close();
+  }
+}

@@ -1,0 +1,123 @@
+package io.halcyon.backup.continuous;
+
+import io.halcyon.backup.BackupException;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.format.Segment;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The moments that an {@link Archive} could restore when it was listed. All are packed timestamps.
+///
+/// @param fulls oldest first
+/// @param segments ordered by their beginnings; they may overlap
+/// @param unreadable what is wrong with each full backup that is left out
+public record Timeline(
+    Archive archive, List<Full> fulls, List<Segment> segments, List<String> unreadable) {
+  public record Full(BackupDirectory directory, Manifest manifest) {
+    public long timestamp() {
+      return manifest.timestamp();
+    }
+  }
+
+  /// Restorable moments, both ends included.
+  public record Window(long from, long to) {
+    @Override
+    public String toString() {
+      return time(from) + " to " + time(to);
+    }
+  }
+
+  public Timeline {
+    fulls = List.copyOf(fulls);
+    segments = List.copyOf(segments);
+    unreadable = List.copyOf(unreadable);
+  }
+
+  /// Returns a timestamp in ISO 8601.
+  public static String time(long timestamp) {
+    return Instant.ofEpochMilli(HlcTimestamp.millisOf(timestamp)).toString();
+  }
+
+  /// Returns the segments that lead from one moment towards another, as far as there is no gap.
+  public List<Segment> between(long from, long to) {
+    List<Segment> path = new ArrayList<>();
+    long reached = from;
+    for (Segment segment : segments) {
+      if (reached < to && segment.since() <= reached && segment.until() > reached) {
+        path.add(segment);
+        reached = segment.until();
+      }
+    }
+    return path;
+  }
+
+  /// Returns the windows, oldest first.
+  public List<Window> windows() {
+    List<Window> windows = new ArrayList<>();
+    for (Full full : fulls) {
+      long from = full.timestamp();
+      if (windows.isEmpty() || windows.getLast().to() < from) {
+        List<Segment> path = between(from, Long.MAX_VALUE);
+        windows.add(new Window(from, path.isEmpty() ? from : path.getLast().until()));
+      }
+    }
+    return windows;
+  }
+
+  /// Returns the latest moment that was backed up, even if a gap keeps it from being restored.
+  ///
+  /// @throws BackupException if no full backup has finished
+  public long latest() {
+    requireFull();
+    return segments.stream()
+        .mapToLong(Segment::until)
+        .reduce(fulls.getLast().timestamp(), Math::max);
+  }
+
+  /// @throws BackupException if no full backup has finished
+  public void requireFull() {
+    if (fulls.isEmpty()) {
+      throw new BackupException(archive.name() + " has no finished full backup yet");
+    }
+  }
+
+  /// Returns a sentence for each gap and each unreadable full backup.
+  public List<String> problems() {
+    List<String> problems = new ArrayList<>(unreadable);
+    List<Window> windows = windows();
+    for (int i = 0; i < windows.size(); i++) {
+      long next = i + 1 < windows.size() ? windows.get(i + 1).from() : latest();
+      if (next > windows.get(i).to()) {
+        problems.add(
+            "%s has a gap from %s to %s"
+                .formatted(archive.name(), time(windows.get(i).to()), time(next)));
+      }
+    }
+    return problems;
+  }
+
+  /// Returns the full backup that the restore of a moment starts from.
+  ///
+  /// @throws BackupException if the moment cannot be restored
+  public Full baseOf(long at) {
+    List<Window> windows = windows();
+    if (windows.stream().noneMatch(window -> window.from() <= at && at <= window.to())) {
+      String where =
+          at > latest()
+              ? "after the end"
+              : at < windows.getFirst().from() ? "before the start" : "in a gap";
+      throw new BackupException(
+          "%s is %s of %s, which can restore %s"
+              .formatted(
+                  time(at),
+                  where,
+                  archive.name(),
+                  String.join(" and ", Lists.map(windows, Window::toString))));
+    }
+    return Lists.filter(fulls, full -> full.timestamp() <= at).getLast();
+  }
+}

@@ -1,0 +1,6 @@
+/// Continuous backup: full backups and a log of every change between them. Knows nothing of
+/// restoring. Start reading at {@link io.halcyon.backup.continuous.Archive}.
+@NullMarked
+package io.halcyon.backup.continuous;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,39 @@
+package io.halcyon.backup.restore;
+
+import io.halcyon.core.backup.RecordReader;
+import io.halcyon.core.backup.RecordWriter;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Keeps the last record of each key in memory. Not thread-safe.
+final class LatestRecords {
+  private static final int ENTRY_BYTES = 80;
+
+  private final Map<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
+  private long bytes;
+
+  void put(RecordReader record) {
+    RecordWriter copy =
+        new RecordWriter(RecordWriter.HEADER_BYTES + record.keyLength() + record.valueLength());
+    copy.copy(record);
+    byte[] replaced = records.put(record.key(), copy.buffer());
+    bytes += copy.size() + (replaced == null ? ENTRY_BYTES + record.keyLength() : -replaced.length);
+  }
+
+  /// Returns about how much memory they take.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Hands the records out in key order, and forgets them.
+  void drain(RecordVisitor visitor) throws InterruptedException {
+    for (byte[] stored : records.values()) {
+      RecordReader record = new RecordReader(stored);
+      var _ = record.next();
+      visitor.visit(record);
+    }
+    records.clear();
+    bytes = 0;
+  }
+}

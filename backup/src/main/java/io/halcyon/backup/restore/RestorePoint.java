@@ -1,0 +1,117 @@
+package io.halcyon.backup.restore;
+
+import io.halcyon.backup.CatalogKeys;
+import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.continuous.Archive;
+import io.halcyon.backup.continuous.Timeline;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.DataFile;
+import io.halcyon.backup.format.RecordFileReader;
+import io.halcyon.backup.format.Segment;
+import io.halcyon.core.backup.RecordReader;
+import io.halcyon.core.backup.RecordWriter;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/// The files that make up one moment: a chain of backups, and the log of changes after it.
+/// Immutable.
+public final class RestorePoint {
+  private final Chain chain;
+  private final LogReplay log;
+
+  private RestorePoint(Chain chain, BackupDirectory folder, List<Segment> segments, long at) {
+    this.chain = chain;
+    this.log =
+        new LogReplay(folder, chain.newest().clusterId(), segments, chain.newest().timestamp(), at);
+  }
+
+  /// @param from a continuous backup, or the newest backup of a chain
+  /// @param at packed timestamp; 0 for the latest
+  /// @throws io.halcyon.backup.BackupException if that moment cannot be restored
+  public static RestorePoint of(BackupDirectory from, long at) throws IOException {
+    Archive archive = new Archive(from);
+    if (archive.exists()) {
+      Timeline timeline = archive.timeline();
+      long moment = at == 0 ? timeline.latest() : at;
+      Timeline.Full base = timeline.baseOf(moment);
+      return of(archive, base, timeline.between(base.timestamp(), moment), moment);
+    }
+    Chain chain = at == 0 ? Chain.of(from) : Chain.of(from).upTo(at);
+    return new RestorePoint(chain, from, List.of(), chain.newest().timestamp());
+  }
+
+  /// Returns a full backup of an archive with the changes that some segments have up to a moment.
+  public static RestorePoint of(
+      Archive archive, Timeline.Full base, List<Segment> segments, long at) {
+    return new RestorePoint(
+        new Chain(List.of(new Chain.Link(base.directory(), base.manifest()))),
+        archive.log(),
+        segments,
+        at);
+  }
+
+  public long timestamp() {
+    return log.to();
+  }
+
+  public Chain chain() {
+    return chain;
+  }
+
+  /// Reads and verifies the log.
+  public void forEachChange(RecordVisitor visitor) throws IOException, InterruptedException {
+    log.forEach(visitor);
+  }
+
+  /// Reads the records of a range from the chain and then from the log. A key's last record is its
+  /// state at the moment.
+  public void forEach(KeyRange range, RecordVisitor visitor)
+      throws IOException, InterruptedException {
+    RecordVisitor inRange =
+        record -> {
+          if (range.contains(record)) {
+            visitor.visit(record);
+          }
+        };
+    for (Chain.Link link : chain.links()) {
+      for (DataFile file : link.manifest().files()) {
+        if (range.meets(file.firstKey(), file.lastKey())) {
+          read(link, file, inRange);
+        }
+      }
+    }
+    log.forEach(inRange);
+  }
+
+  private static void read(Chain.Link link, DataFile file, RecordVisitor visitor)
+      throws IOException, InterruptedException {
+    try (RecordFileReader reader = RecordFileReader.open(link.directory(), file)) {
+      for (byte[] block = reader.block(); block.length > 0; block = reader.block()) {
+        for (RecordReader record = new RecordReader(block); record.next(); ) {
+          visitor.visit(record);
+        }
+      }
+    }
+  }
+
+  /// Returns the rows of SQL's catalog at the moment, as records. Verifies the whole log on the
+  /// way.
+  public byte[] catalog() throws IOException, InterruptedException {
+    LatestRecords rows = new LatestRecords();
+    forEach(
+        CatalogKeys.RANGE,
+        record -> {
+          if (CatalogKeys.contain(record)) {
+            rows.put(record);
+          }
+        });
+    RecordWriter all = new RecordWriter(64 << 10);
+    rows.drain(record -> {
+      if (!record.isDeletion()) {
+        all.copy(record);
+      }
+    });
+    return Arrays.copyOf(all.buffer(), all.size());
+  }
+}

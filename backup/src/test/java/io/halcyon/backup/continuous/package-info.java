@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.backup.continuous;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package io.halcyon.cli.backup;
+
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.rpc.BackupRegistry;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+
+/// Tells the cluster of a finished backup. A failure is a warning, since the backup is whole. Below
+/// cluster version 15 there is nothing to tell.
+record Registration(BackupRegistry registry, Terminal terminal) {
+  void protect(String schedule, long timestamp) {
+    send(
+        () -> registry.protect(schedule, timestamp),
+        "the history for the next incremental backup is not protected");
+  }
+
+  void record(BackupDirectory place, long oldest, long newest) {
+    send(
+        () -> registry.record(place.store().place(), oldest, newest, false),
+        "the cluster has not recorded this backup");
+  }
+
+  private void send(Runnable call, String consequence) {
+    try {
+      call.run();
+    } catch (HalcyonException e) {
+      if (!(e.failure() instanceof Failure.Unsupported)) {
+        terminal.report("warning: " + consequence + ": " + e.getMessage());
+      }
+    }
+  }
+}
