@@ -51,7 +51,8 @@ public enum NemesisKind {
       "log-read-error", "disk", 3, "reads of a log file of a node that was killed fail with EIO"),
   DRAIN("drain", "operation", 2, "a node is drained, ends gracefully, and starts again"),
   TRANSFER("transfer-leader", "operation", 2, "one node becomes the leader of all shards"),
-  BACKUP("backup", "operation", 1, "a backup is taken and verified"),
+  BACKUP(
+      "backup", "operation", 1, "a backup is taken, verified, and compared with a continuous one"),
   RESHARD(
       "reshard", "operation", 3, "a shard is added, or ended again, and a node killed meanwhile"),
   SPLIT("split", "operation", 3, "a shard is split, and nodes are killed during the split"),

@@ -34,6 +34,7 @@ final class Operator {
   private final ClusterDriver cluster;
   private final String wait;
   private int backups;
+  private @Nullable String continuous;
 
   /// The shard that {@link #changeShards} ends the next time.
   private @Nullable String added;
@@ -183,6 +184,11 @@ final class Operator {
   /// Erases by force, because killed routers leave their holds behind for ten minutes. So they do
   /// their unfinished loads, for which the command rightly refuses.
   void erase() {
+    if (continuous != null) {
+      // Force ends the history that the continuous backup needs: check it, and start another later.
+      backup();
+      continuous = null;
+    }
     try {
       cluster.operate(
           "admin", "erase", "--force", "--grace=" + ERASURE_GRACE.toSeconds() + "s", wait);
@@ -193,15 +199,22 @@ final class Operator {
     }
   }
 
-  /// Takes a backup, and reads it again.
+  /// Takes a backup, and requires that the continuous backup has the same data at that moment. Its
+  /// log reaches back over all faults since its start.
   void backup() {
     Path directory;
     do {
       backups++;
       directory = cluster.directory().resolve("backup-" + backups);
     } while (Files.exists(directory));
+    if (continuous == null) {
+      continuous = directory + "-continuous";
+    }
+    cluster.operate("backup", "continuous", "--in=" + continuous, "--rounds=3", "--interval=1s");
     cluster.operate("backup", "create", "--to=" + directory);
+    cluster.operate("backup", "continuous", "--in=" + continuous, "--rounds=1");
     cluster.operate("backup", "verify", directory.toString());
+    cluster.operate("backup", "verify", continuous, "--against=" + directory);
   }
 
   private String cluster() {
