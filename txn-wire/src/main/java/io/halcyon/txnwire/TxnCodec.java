@@ -25,6 +25,9 @@ public final class TxnCodec {
 
   private TxnCodec() {}
 
+  /// A response, with the time that its call has waited for other transactions.
+  public record Timed(Response response, long lockWaitMillis) {}
+
   /// @throws HalcyonException with `Invalid` if the message would be larger than {@link
   ///   #MESSAGE_BYTES_MAX}: the sender must split it, or go the way of two phases
   /// @throws IllegalArgumentException for an `Apply`, which the node makes itself of an operation
@@ -36,6 +39,13 @@ public final class TxnCodec {
   ///   #MESSAGE_BYTES_MAX}
   public static byte[] encode(Response response) {
     return bytes(ResponseEncoder.encode(response));
+  }
+
+  /// As {@link #encode(Response)}.
+  public static byte[] encode(Timed timed) {
+    int millis = Math.clamp(timed.lockWaitMillis(), 0, Integer.MAX_VALUE);
+    return bytes(
+        ResponseEncoder.encode(timed.response()).toBuilder().setLockWaitMillis(millis).build());
   }
 
   /// @throws HalcyonException with `Invalid` if the bytes are not a request within the bounds
@@ -56,6 +66,13 @@ public final class TxnCodec {
   /// @throws HalcyonException with `Invalid` if the bytes are not a response within the bounds
   public static Response decodeResponse(byte[] body) {
     return decodeResponse(body, 0, body.length);
+  }
+
+  /// As {@link #decodeResponse(byte[])}.
+  public static Timed decodeTimed(byte[] body) {
+    TxnCallResult result = parse(TxnCallResult.parser(), body, 0, body.length);
+    return new Timed(
+        ResponseDecoder.decode(result), Integer.toUnsignedLong(result.getLockWaitMillis()));
   }
 
   private static byte[] bytes(MessageLite message) {

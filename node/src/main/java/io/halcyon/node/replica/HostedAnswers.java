@@ -2,6 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txnwire.TxnCodec;
@@ -25,11 +26,11 @@ final class HostedAnswers {
   }
 
   /// @param shown the greatest timestamp that the answer depends on
-  void answer(HostedCall call, Response response, long shown) {
+  void answer(HostedCall call, Response response, long shown, long lockWaitMillis) {
     switch (call) {
       case HostedCall.Remote remote -> {
         if (remote.reply().reserve(response.rowBytes())) {
-          whenShown(call, shown, () -> send(remote, response));
+          whenShown(call, shown, () -> send(remote, response, lockWaitMillis));
         }
       }
       case HostedCall.Read read -> {
@@ -102,10 +103,14 @@ final class HostedAnswers {
     }
   }
 
-  private static void send(HostedCall.Remote call, Response response) {
+  private void send(HostedCall.Remote call, Response response, long lockWaitMillis) {
+    boolean timed = lockWaitMillis > 0 && Levels.of(replica.cluster()) >= Levels.PLACEMENT;
     byte[] body;
     try {
-      body = TxnCodec.encode(response);
+      body =
+          timed
+              ? TxnCodec.encode(new TxnCodec.Timed(response, lockWaitMillis))
+              : TxnCodec.encode(response);
     } catch (HalcyonException e) {
       call.reply().fail(e.failure());
       return;

@@ -291,7 +291,7 @@ final class ParticipantHost {
         loads.answered(reply.call());
         HostedCall call = calls.remove(reply.call());
         if (call != null) {
-          answers.answer(call, reply.response(), reply.shown());
+          answers.answer(call, reply.response(), reply.shown(), reply.lockWaitMillis());
         }
       }
       case Effect.Read(var read) ->

@@ -3,12 +3,16 @@ package io.halcyon.router.activity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.storage.TableUses;
-import java.util.function.IntPredicate;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -163,6 +167,17 @@ public final class OpenSession implements AutoCloseable {
     return begun;
   }
 
+  /// Prepares a statement. Within a transaction that can wait for a table lock, so it is timed.
+  public @Nullable Prepared prepare(String sql, Statement parsed, List<SqlType> declared) {
+    if (session.state() == SqlSession.State.IDLE) {
+      return session.prepare(parsed, declared);
+    }
+    try (RunningStatement preparing = begin(sql)) {
+      preparing.onlyPrepares();
+      return session.prepare(parsed, declared);
+    }
+  }
+
   /// The transaction around the statements so far is committed, until the result is closed. The
   /// last of them stays the session's statement.
   public synchronized RunningStatement commit() {
@@ -191,8 +206,7 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
-  /// @param blocked whether a transaction of the session of a number waits for another
-  public SessionInfo info(IntPredicate blocked) {
+  public SessionInfo info() {
     SessionInfo.Builder info =
         SessionInfo.newBuilder()
             .setProcessId(who.processId())
@@ -205,17 +219,24 @@ public final class OpenSession implements AutoCloseable {
             .addAllUses(tables.tables(TableUses.Kind.USES))
             .addAllAwaitsUse(tables.tables(TableUses.Kind.AWAITS_USE))
             .addAllChanges(tables.tables(TableUses.Kind.CHANGES))
-            .addAllAwaitsChange(tables.tables(TableUses.Kind.AWAITS_CHANGE));
+            .addAllAwaitsChange(tables.tables(TableUses.Kind.AWAITS_CHANGE))
+            .addAllUsesWriting(tables.writing(TableUses.Kind.USES))
+            .addAllAwaitsUseWriting(tables.writing(TableUses.Kind.AWAITS_USE))
+            .addAllChangesWriting(tables.writing(TableUses.Kind.CHANGES))
+            .addAllAwaitsChangeWriting(tables.writing(TableUses.Kind.AWAITS_CHANGE));
     String sql;
     synchronized (this) {
       sql = statement;
       info.setApplication(cut(application, NAME_CHARS_MAX))
           .setState(running == null ? idleState(state) : "active")
-          .setWaitsFor(
-              running == null ? "client" : waitsFor(running.phase(), blocked.test(who.processId())))
+          .setWaitsFor(running == null ? "client" : waitsFor(running.phase()))
           .setTransactionMillis(transactionMillis)
           .setStatementMillis(statementMillis)
           .setChangedMillis(changedMillis);
+      RunningStatement.Wait wait = running == null ? null : running.lockWait();
+      if (wait != null) {
+        describe(wait, info);
+      }
     }
     if (info.getAwaitsUseCount() + info.getAwaitsChangeCount() > 0) {
       info.setWaitsFor("table");
@@ -231,14 +252,28 @@ public final class OpenSession implements AutoCloseable {
     };
   }
 
-  private static String waitsFor(Phase phase, boolean blocked) {
-    return blocked
-        ? "lock"
-        : switch (phase) {
-          case ROUTER -> "";
-          case READ, LOCK -> "read";
-          case WRITE -> "write";
-        };
+  private static String waitsFor(Phase phase) {
+    return phase == Phase.ROUTER ? "" : phase.label();
+  }
+
+  private static void describe(RunningStatement.Wait wait, SessionInfo.Builder info) {
+    info.setWaitMillis(wait.sinceMillis())
+        .setWaitsFor(
+            switch (wait.kind()) {
+              case ROW -> "lock";
+              case INTENT -> "intent";
+              case TABLE -> "table";
+              case ADVISORY -> "advisory";
+            });
+    ClusterLocks.AdvisoryWait advisory = wait.advisory();
+    if (advisory != null) {
+      info.setAdvisoryWait(
+          SessionInfo.AdvisoryWait.newBuilder()
+              .setSpace(advisory.space())
+              .setNumber(advisory.number())
+              .setShared(advisory.shared())
+              .addAllHolders(advisory.holders()));
+    }
   }
 
   private static String cut(String text, int chars) {

@@ -6,11 +6,11 @@ import java.util.Locale;
 public enum Phase {
   /// Planning, evaluating, pausing before another try, and waiting for the client.
   ROUTER,
-  /// Waiting for what shards read.
+  /// Waiting for shards to read rows, or to grant locks that are free.
   READ,
-  /// Waiting for locks, and the rows that come with them.
+  /// Waiting for other transactions and sessions: see {@link LockKind}.
   LOCK,
-  /// Waiting for a commit or a load: logs, disks and the floor, and locks not taken before.
+  /// Waiting for a commit or a load: logs, disks and the floor.
   WRITE;
 
   /// Returns its name in logs and on pages.

@@ -2,9 +2,12 @@ package io.halcyon.router.activity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.storage.WaitTimer;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,27 @@ public final class RunningStatement implements AutoCloseable {
   @GuardedBy("this")
   private long sinceNanos;
 
+  /// Of the phase under way.
+  @GuardedBy("this")
+  private @Nullable LockWaitMeter atShards;
+
+  /// While any timer runs, all time is lock time.
+  @GuardedBy("this")
+  private int timers;
+
+  @GuardedBy("this")
+  private @Nullable Wait timed;
+
+  @GuardedBy("this")
+  private long timedSinceNanos;
+
+  private boolean executes = true;
+
+  /// A lock wait under way.
+  ///
+  /// @param sinceMillis since 1970; 0 if only the transaction knows
+  record Wait(LockKind kind, long sinceMillis, ClusterLocks.@Nullable AdvisoryWait advisory) {}
+
   RunningStatement(StatementLog log, PhysicalClock clock, Identity who, String sql) {
     this.log = log;
     this.clock = clock;
@@ -42,27 +66,128 @@ public final class RunningStatement implements AutoCloseable {
 
   /// Counts the time of `work` for a phase of the calling thread's statement, if it runs one.
   public static <T> T during(Phase phase, Supplier<T> work) {
+    return during(phase, null, work);
+  }
+
+  /// As {@link #during(Phase, Supplier)}, but what `waits` measures meanwhile is lock time.
+  public static <T> T during(Phase phase, @Nullable LockWaitMeter waits, Supplier<T> work) {
     RunningStatement statement = phase == Phase.ROUTER ? null : OF_THREAD.get();
     if (statement == null) {
       return work.get();
     }
-    statement.enter(phase);
+    statement.enter(phase, waits);
     try {
       return work.get();
     } finally {
-      statement.enter(Phase.ROUTER);
+      statement.enter(Phase.ROUTER, null);
     }
   }
 
-  private synchronized void enter(Phase next) {
+  /// Returns a timer for a wait of the calling thread's statement, if it runs one.
+  public static WaitTimer waitTimer(LockKind kind) {
+    RunningStatement statement = OF_THREAD.get();
+    return statement == null ? WaitTimer.NONE : statement.new Timer(kind);
+  }
+
+  private final class Timer implements WaitTimer {
+    private final LockKind kind;
+    private boolean started;
+
+    Timer(LockKind kind) {
+      this.kind = kind;
+    }
+
+    @Override
+    public void waiting() {
+      if (!started) {
+        started = true;
+        startTimer(kind);
+      }
+    }
+
+    @Override
+    public void waiting(ClusterLocks.AdvisoryWait wait) {
+      waiting();
+      show(wait);
+    }
+
+    @Override
+    public void close() {
+      if (started) {
+        started = false;
+        stopTimer();
+      }
+    }
+  }
+
+  private synchronized void startTimer(LockKind kind) {
+    if (timers++ == 0) {
+      enter(phase, null);
+      timed = new Wait(kind, clock.millis(), null);
+      timedSinceNanos = sinceNanos;
+    }
+  }
+
+  private synchronized void show(ClusterLocks.AdvisoryWait wait) {
+    timed = new Wait(LockKind.ADVISORY, Objects.requireNonNull(timed).sinceMillis(), wait);
+  }
+
+  private synchronized void stopTimer() {
+    if (--timers == 0) {
+      enter(phase, null);
+      lockWaitEnded(
+          Objects.requireNonNull(timed).kind(), timedSinceNanos, sinceNanos - timedSinceNanos);
+      timed = null;
+    }
+  }
+
+  private synchronized void enter(Phase next, @Nullable LockWaitMeter waits) {
     long now = clock.monotonicNanos();
-    nanos.merge(phase, now - sinceNanos, Long::sum);
+    long waited = book(nanos, now);
+    if (waited > 0 && timed == null && atShards != null) {
+      lockWaitEnded(atShards.kind(), sinceNanos, waited);
+    }
     sinceNanos = now;
     phase = next;
+    atShards = waits;
+  }
+
+  /// Adds the time of the phase under way to `totals`, and returns how much of it was lock time.
+  @GuardedBy("this")
+  private long book(Map<Phase, Long> totals, long now) {
+    long elapsed = now - sinceNanos;
+    long reported = atShards == null ? 0 : Math.min(elapsed, atShards.nanos(now));
+    long waited = timed == null ? reported : elapsed;
+    totals.merge(phase, elapsed - waited, Long::sum);
+    if (waited > 0) {
+      totals.merge(Phase.LOCK, waited, Long::sum);
+    }
+    return waited;
+  }
+
+  /// Every lock wait ends here, on the session's thread.
+  private void lockWaitEnded(LockKind kind, long startNanos, long waitedNanos) {
+    log.lockWaitEnded(who, kind, startNanos - beganNanos, waitedNanos);
+  }
+
+  /// Returns null unless it waits for a lock now.
+  synchronized @Nullable Wait lockWait() {
+    return timed == null && atShards != null && atShards.isWaiting()
+        ? new Wait(atShards.kind(), 0, null)
+        : timed;
   }
 
   synchronized Phase phase() {
-    return phase;
+    return lockWait() == null ? phase : Phase.LOCK;
+  }
+
+  /// It is only being prepared, so it does not count as a statement that has run.
+  void onlyPrepares() {
+    executes = false;
+  }
+
+  boolean executes() {
+    return executes;
   }
 
   long beganNanos() {
@@ -72,8 +197,9 @@ public final class RunningStatement implements AutoCloseable {
   StatementReport report() {
     String text = Redaction.of(sql);
     synchronized (this) {
-      enter(phase);
-      return new StatementReport(who.processId(), who.user(), text, phase, nanos);
+      Map<Phase, Long> totals = new EnumMap<>(nanos);
+      var _ = book(totals, clock.monotonicNanos());
+      return new StatementReport(who.processId(), who.user(), text, phase(), totals);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,8 @@ public final class StatementLog {
   private static final int REPORTED_MAX = 50;
 
   private final PhysicalClock clock;
-  private final long slowNanos;
+  private final long configuredNanos;
+  private volatile long slowNanos;
   private final LongConsumer timed;
   private final Set<RunningStatement> running = ConcurrentHashMap.newKeySet();
   private final Recent<StatementReport> slow;
@@ -30,9 +32,25 @@ public final class StatementLog {
   /// @param timed is told the nanoseconds of every statement
   public StatementLog(PhysicalClock clock, Duration slowAfter, LongConsumer timed) {
     this.clock = clock;
-    this.slowNanos = slowAfter.isZero() ? Long.MAX_VALUE : slowAfter.toNanos();
+    this.configuredNanos = slowAfter.isZero() ? Long.MAX_VALUE : slowAfter.toNanos();
+    this.slowNanos = configuredNanos;
     this.timed = timed;
     this.slow = new Recent<>(clock);
+  }
+
+  /// Overrides the threshold: 0 logs all statements, -1 none, and null restores the configured one.
+  public void slowMillis(@Nullable Long millis) {
+    if (millis == null) {
+      slowNanos = configuredNanos;
+    } else {
+      slowNanos = millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+  }
+
+  /// Returns the threshold in effect; -1 if there is none.
+  public long slowMillis() {
+    long nanos = slowNanos;
+    return nanos == Long.MAX_VALUE ? -1 : TimeUnit.NANOSECONDS.toMillis(nanos);
   }
 
   /// The calling thread runs a statement, until the result is closed.
@@ -42,9 +60,20 @@ public final class StatementLog {
     return statement;
   }
 
+  void lockWaitEnded(Identity who, LockKind kind, long offsetNanos, long nanos) {
+    log.atDebug()
+        .addKeyValue("session", who.processId())
+        .addKeyValue("kind", kind)
+        .addKeyValue("afterMillis", TimeUnit.NANOSECONDS.toMillis(offsetNanos))
+        .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(nanos))
+        .log("lock wait ended");
+  }
+
   void ended(RunningStatement statement, long nanos) {
     running.remove(statement);
-    timed.accept(nanos);
+    if (statement.executes()) {
+      timed.accept(nanos);
+    }
     if (nanos >= slowNanos) {
       StatementReport report = statement.report();
       slow.add(report);

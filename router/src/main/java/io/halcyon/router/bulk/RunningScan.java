@@ -14,6 +14,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
+import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -27,6 +28,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -316,8 +318,11 @@ public final class RunningScan implements ShardScan {
   /// Pushes the transactions that have intents in the range, and gives them time. A large commit
   /// takes minutes, so this wait, like one for a lock, ends only with the statement or transaction.
   private void unblock(Part part, ShardFragmentResponse page) {
-    pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
-    ShardCalls.pause(part.pause);
+    try (WaitTimer timer = RunningStatement.waitTimer(LockKind.INTENT)) {
+      timer.waiting();
+      pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
+      ShardCalls.pause(part.pause);
+    }
 
     Duration longer = part.pause.multipliedBy(2);
     part.pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;

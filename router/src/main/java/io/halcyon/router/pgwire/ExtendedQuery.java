@@ -146,7 +146,7 @@ final class ExtendedQuery {
     Prepared prepared =
         statement == null || (failed && OwnStatements.isOne(statement))
             ? null
-            : session.prepare(statement, declared);
+            : open.prepare(sql, statement, declared);
     List<SqlType> types = List.of();
     if (statement != null) {
       types =

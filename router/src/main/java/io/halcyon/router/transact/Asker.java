@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.router.activity.LockWaitMeter;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -58,7 +59,9 @@ final class Asker {
     }
     if (coordinator.committing()) {
       driver.desert(cancellation());
-    } else if (phase(underWay) == Phase.READ && next == null) {
+    } else if (phase(underWay) == Phase.READ
+        && !(underWay instanceof Statement.Lock)
+        && next == null) {
       waiter.completeExceptionally(new HalcyonException(cancellation()));
     } else {
       var _ = driver.end(rolledBack());
@@ -104,9 +107,10 @@ final class Asker {
     if (statement instanceof Statement.Lock || statement instanceof Statement.Commit) {
       tellLockTimeout();
     }
-    driver.strand().execute(() -> say(statement, share, answered));
+    LockWaitMeter waits = new LockWaitMeter();
+    driver.strand().execute(() -> say(statement, share, waits, answered));
     return OpenSession.awaiting(
-        () -> RunningStatement.during(phase(statement), () -> await(answered)),
+        () -> RunningStatement.during(phase(statement), waits, () -> await(answered)),
         () -> driver.strand().execute(this::reminded));
   }
 
@@ -137,8 +141,7 @@ final class Asker {
   private static Phase phase(Statement statement) {
     return switch (statement) {
       case Statement.Get _, Statement.Scan _, Statement.Ranges _, Statement.Advance _ -> Phase.READ;
-      case Statement.Lock _ -> Phase.LOCK;
-      case Statement.Prefetch _ -> Phase.READ;
+      case Statement.Lock _, Statement.Prefetch _ -> Phase.READ;
       case Statement.Commit _ -> Phase.WRITE;
       case Statement.Put _,
           Statement.Presume _,
@@ -155,14 +158,18 @@ final class Asker {
     };
   }
 
-  private void say(Statement statement, @Nullable Share share, CompletableFuture<Answer> answered) {
+  private void say(
+      Statement statement,
+      @Nullable Share share,
+      LockWaitMeter waits,
+      CompletableFuture<Answer> answered) {
     Failure refused = cancelled ? cancellation() : driver.ended();
     if (refused != null) {
       answered.completeExceptionally(new HalcyonException(refused));
       return;
     }
     if (underWay != null) {
-      next = () -> say(statement, share, answered);
+      next = () -> say(statement, share, waits, answered);
       return;
     }
     underWay = statement;
@@ -173,6 +180,7 @@ final class Asker {
       share.reuse();
     }
     driver.readInto(share);
+    driver.lockWaits().bookOn(waits);
     driver.say(
         statement,
         new TransactionDriver.Hearer() {

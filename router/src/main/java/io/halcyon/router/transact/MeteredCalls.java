@@ -18,6 +18,11 @@ final class MeteredCalls {
     meter.asked(send.shard().value());
     return new ShardCalls.Reply() {
       @Override
+      public void waitedForLocks(long millis) {
+        reply.waitedForLocks(millis);
+      }
+
+      @Override
       public void answered(Response response) {
         if (response instanceof Response.Rows || response instanceof Response.Locked) {
           meter.received(response.rowBytes());

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.sequence.Progression;
 import io.halcyon.core.sequence.SequenceState;
+import io.halcyon.router.activity.LockWaitMeter;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -67,13 +68,18 @@ final class SequenceCall {
   /// Returns nothing if a round has passed without an answer.
   private Optional<Response> ask(Request request) {
     CompletableFuture<Optional<Response>> answer = new CompletableFuture<>();
-    long roundEndNanos = transactions.nanos() + ROUND.toNanos();
+    LockWaitMeter waits = new LockWaitMeter();
+    long sent = transactions.nanos();
+    long roundEndNanos = sent + ROUND.toNanos();
     Consumer<Response> observed = transactions.observer(OpenSession.ofThread()).sent(request);
     ShardCalls.Reply reply =
         new ShardCalls.Reply() {
           @Override
           public void answered(Response response) {
             observed.accept(response);
+            if (response instanceof Response.Waiting) {
+              waits.add(sent, transactions.nanos());
+            }
             answer.complete(Optional.of(response));
           }
 
@@ -93,7 +99,7 @@ final class SequenceCall {
         };
     new AnchorCall(transactions, key, request, roundEndNanos, reply).send();
     return OpenSession.awaiting(
-        () -> RunningStatement.during(Phase.WRITE, () -> Asker.await(answer)),
+        () -> RunningStatement.during(Phase.WRITE, waits, () -> Asker.await(answer)),
         () -> answer.completeExceptionally(new HalcyonException(Asker.cancellation())));
   }
 }

@@ -22,6 +22,9 @@ final class ShardCalls {
   interface Reply {
     void answered(Response response);
 
+    /// Called just before {@link #answered}, with the time that the request spent in lock queues.
+    default void waitedForLocks(long millis) {}
+
     /// Whether it was evaluated is not known, except for kinds that say it was not.
     void failed(Failure failure);
   }
@@ -77,15 +80,16 @@ final class ShardCalls {
   private record Decoding(ShardId shard, Reply reply, @Nullable Share share) implements Completion {
     @Override
     public void ok(byte[] body) {
-      Response response;
+      TxnCodec.Timed timed;
       try {
-        response = TxnCodec.decodeResponse(body);
+        timed = TxnCodec.decodeTimed(body);
       } catch (HalcyonException e) {
         reply.failed(
             new Failure.Internal("malformed answer of s" + shard + ": " + e.failure().message()));
         return;
       }
-      reply.answered(response);
+      reply.waitedForLocks(timed.lockWaitMillis());
+      reply.answered(timed.response());
     }
 
     @Override

@@ -64,6 +64,7 @@ final class TransactionDriver {
   private final Origin origin;
   private final CommitWatch watch;
   private final Contender contender;
+  private final LockWaitTracker lockWaits = new LockWaitTracker();
   private final long bornMillis;
   private long saidMillis;
   private long bufferedBytes;
@@ -107,6 +108,10 @@ final class TransactionDriver {
 
   Origin origin() {
     return origin;
+  }
+
+  LockWaitTracker lockWaits() {
+    return lockWaits;
   }
 
   long ageMillis() {
@@ -314,19 +319,32 @@ final class TransactionDriver {
   }
 
   private void send(Effect.Send send) {
-    watch.sent(send.request(), nanos());
     if (fanOut != null && MeteredCalls.isOfStatement(send.request())) {
       fanOut.sent(send.shard().value());
     }
+    long sent = nanos();
+    watch.sent(send.request(), sent);
+    lockWaits.sent(send.request(), sent);
     Consumer<Response> observed = transactions.observer(origin.session()).sent(send.request());
     ShardCalls.Reply reply =
         new ShardCalls.Reply() {
+          private long waitedMillis;
+
+          @Override
+          public void waitedForLocks(long millis) {
+            waitedMillis = millis;
+          }
+
           @Override
           public void answered(Response response) {
             strand.execute(() -> {
               if (!gone) {
                 observed.accept(response);
-                watch.answered(send.request(), response, nanos());
+                long now = nanos();
+                watch.answered(send.request(), response, now);
+                if (coordinator.awaits(send.call())) {
+                  lockWaits.answered(send.request(), response, waitedMillis, sent, now);
+                }
                 input(new Input.Answered(send.call(), response));
               }
             });
@@ -334,7 +352,7 @@ final class TransactionDriver {
 
           @Override
           public void failed(Failure failure) {
-            strand.execute(() -> failedCall(send, failure));
+            strand.execute(() -> failedCall(send, sent, failure));
           }
         };
     transactions
@@ -348,10 +366,11 @@ final class TransactionDriver {
             origin.staleMillis());
   }
 
-  private void failedCall(Effect.Send send, Failure failure) {
+  private void failedCall(Effect.Send send, long sent, Failure failure) {
     if (gone) {
       return;
     }
+    lockWaits.failed(send.request(), sent);
     if (failure instanceof Failure.NotOwner) {
       if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
           && !transactions.view().current().ringShards().contains(send.shard().value())) {
@@ -443,7 +462,9 @@ final class TransactionDriver {
   private void tell(Answer answer) {
     Hearer hearer = waiting;
     waiting = null;
-    watch.told(answer, nanos());
+    long now = nanos();
+    watch.told(answer, now);
+    lockWaits.statementEnded(now);
     if (answer instanceof Answer.RolledBack && ended == null) {
       ended = deserted;
     }

@@ -3,7 +3,9 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.sequence.Progression;
 import io.halcyon.core.sequence.SequenceState;
+import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
@@ -15,6 +17,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.WaitTimer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -147,6 +150,11 @@ public final class TransactionStorage implements Storage {
     return bulk.level() < Levels.SPLITS
         ? null
         : new SequenceCall(transactions, new Key(key), progression, count).run();
+  }
+
+  @Override
+  public WaitTimer waitTimer() {
+    return RunningStatement.waitTimer(LockKind.TABLE);
   }
 
   @Override

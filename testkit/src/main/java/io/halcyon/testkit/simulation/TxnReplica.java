@@ -304,7 +304,7 @@ final class TxnReplica implements RaftMember.Listener {
     List<Effect> effects = participant.step(input, new Now(hlc, millis));
     if (request instanceof Request.NextValues next
         && scene.oracle().isNew(next)
-        && Lists.any(effects, effect -> effect instanceof Effect.Reply(_, Response.Rows _, _))) {
+        && Lists.any(effects, effect -> effect instanceof Effect.Reply(_, Response.Rows _, _, _))) {
       // Values from memory are a read as of now (C1).
       world.oracle().covered(node, raft, now.term, hlc);
     }

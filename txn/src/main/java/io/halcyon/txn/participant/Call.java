@@ -32,6 +32,11 @@ final class Call {
   /// When it was evaluated last: so its lock has changed hands, if it waits for one.
   long triedMillis;
 
+  /// Whether it has waited for another transaction's lock or write since `triedMillis`.
+  boolean blocked;
+
+  private long blockedMillis;
+
   /// What was prefetched for it; null if nothing was.
   @Nullable Prefetched prefetched;
 
@@ -40,6 +45,19 @@ final class Call {
     this.request = asked.request();
     this.sinceMillis = sinceMillis;
     this.untilMillis = asked.untilMillis();
+  }
+
+  /// Begins an evaluation, which ends any wait.
+  void evaluating(long nowMillis) {
+    blockedMillis = lockWaitMillis(nowMillis);
+    blocked = false;
+    lock = null;
+    triedMillis = nowMillis;
+  }
+
+  /// Returns how long it has waited for other transactions in all.
+  long lockWaitMillis(long nowMillis) {
+    return blockedMillis + (blocked ? nowMillis - triedMillis : 0);
   }
 
   void dropPrefetched() {

@@ -17,7 +17,9 @@ public sealed interface Effect {
 
   /// Answer a call: wait until the floor has passed `shown` (C2; 0: nothing to wait for), then
   /// check the lease in the session in which the call arrived (C3), then send.
-  record Reply(long call, Response response, long shown) implements Effect {}
+  ///
+  /// @param lockWaitMillis how long the call has waited for other transactions; decides nothing
+  record Reply(long call, Response response, long shown, long lockWaitMillis) implements Effect {}
 
   /// Answer a call that nothing came of (the term ends, or the clock refused): it may be asked
   /// again.

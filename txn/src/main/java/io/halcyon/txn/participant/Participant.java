@@ -180,8 +180,7 @@ public final class Participant {
   }
 
   private void evaluate(Turn turn, Call call) {
-    call.lock = null;
-    call.triedMillis = turn.millis();
+    call.evaluating(turn.millis());
     Wait wait;
     try {
       wait = state.evaluating(call, () -> attemptOrPrefetch(turn, call));
@@ -202,6 +201,10 @@ public final class Participant {
     if (wait instanceof Wait.ForLock lock) {
       call.lock = lock.key();
     }
+    // A key whose write is being replicated is still locked in effect.
+    call.blocked =
+        wait instanceof Wait.ForLock
+            || (wait instanceof Wait.ForKey && locker(call.request) != null);
     parking.park(call, wait);
   }
 

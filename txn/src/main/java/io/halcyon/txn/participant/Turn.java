@@ -44,7 +44,7 @@ final class Turn {
       refuse(call, Failure.Overloaded.noRoom(bytes));
     } else {
       rowBytes += bytes;
-      answer(call, new Effect.Reply(call.id, response, shown));
+      answer(call, new Effect.Reply(call.id, response, shown, call.lockWaitMillis(millis())));
     }
     return Turn.SETTLED;
   }

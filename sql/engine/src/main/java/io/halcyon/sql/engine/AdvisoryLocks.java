@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore.Holder;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore.Wait;
 import io.halcyon.sql.context.AdvisoryLock;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -15,6 +16,7 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -67,6 +69,8 @@ final class AdvisoryLocks implements AutoCloseable {
   // again, as after releasing an earlier one.
   private final List<AdvisoryLock> gained = new ArrayList<>();
   private boolean irreversible;
+  // The sessions that were in the way of the last attempt to lock.
+  private List<Integer> blockers = List.of();
 
   private record Name(int space, long number) {}
 
@@ -139,13 +143,16 @@ final class AdvisoryLocks implements AutoCloseable {
     Name name = name(lock);
     Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
     try (AdvisoryWait wait =
-        new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted)) {
+            new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted);
+        WaitTimer timer = storage.waitTimer()) {
       for (long pause = 1;
           !tryLock(lock, session.processId());
           pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
         if (giveUp.getAsBoolean()) {
           return false;
         }
+        timer.waiting(
+            new ClusterLocks.AdvisoryWait(lock.space(), lock.number(), lock.shared(), blockers));
         wait.requireNoDeadlock();
         pause(pause);
       }
@@ -194,9 +201,12 @@ final class AdvisoryLocks implements AutoCloseable {
         stored(
             name,
             (holders, until) -> {
-              boolean free =
+              blockers =
                   holders.stream()
-                      .allMatch(holder -> holder.id() == id || !(exclusive || holder.exclusive()));
+                      .filter(holder -> holder.id() != id && (exclusive || holder.exclusive()))
+                      .map(Holder::processId)
+                      .toList();
+              boolean free = blockers.isEmpty();
               if (free) {
                 holders.removeIf(holder -> holder.id() == id);
                 holders.add(new Holder(id, exclusive, until));

@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,10 +80,13 @@ final class Gates implements AutoCloseable {
     for (int table : takeFree(tables)) {
       // One that waits holds nothing, so that none of them is ever the victim of a deadlock.
       StorageTransaction keeper = keeper();
-      while (!await(keeper, table)) {
-        if (!goOn.getAsBoolean()) {
-          keeper.rollback();
-          return false;
+      try (WaitTimer timer = storage.waitTimer()) {
+        timer.waiting();
+        while (!await(keeper, table)) {
+          if (!goOn.getAsBoolean()) {
+            keeper.rollback();
+            return false;
+          }
         }
       }
       held.add(table);

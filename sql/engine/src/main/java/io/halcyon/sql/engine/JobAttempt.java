@@ -18,6 +18,7 @@ import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.WaitTimer;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.RowWork;
 import java.time.Duration;
@@ -114,9 +115,12 @@ final class JobAttempt implements AutoCloseable {
 
   private void awaitTurn() {
     Runnable waiting = patience.begin();
-    while (engine.storage().look(transaction -> JobStore.holdsBack(transaction, lease.job()))) {
-      waiting.run();
-      Patience.pause(PAUSE);
+    try (WaitTimer timer = engine.storage().waitTimer()) {
+      while (engine.storage().look(transaction -> JobStore.holdsBack(transaction, lease.job()))) {
+        timer.waiting();
+        waiting.run();
+        Patience.pause(PAUSE);
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
+import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,7 +108,10 @@ final class SchemaChange implements AutoCloseable {
     // next look.
     while (at == 0 || raised - at < ticks / 2) {
       if (at == 0) {
-        Patience.pause(Duration.ofMillis(pause));
+        try (WaitTimer timer = storage.waitTimer()) {
+          timer.waiting();
+          Patience.pause(Duration.ofMillis(pause));
+        }
         pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
       } else {
         raised = raise(ticks);
@@ -147,11 +151,17 @@ final class SchemaChange implements AutoCloseable {
     }
     boolean once = impatient || !closed.isEmpty();
     List<Integer> open = tables.stream().filter(gate -> !hasClosed(gate)).toList();
-    shown.note(open, TableUses.Kind.AWAITS_CHANGE, Gates.tables(open));
-    try {
-      closeInTurns(open, once, patience.begin(), meanwhile);
+    shown.note(open, TableUses.Kind.AWAITS_CHANGE, open);
+    Runnable requirePatience = patience.begin();
+    try (WaitTimer timer = storage.waitTimer()) {
+      Runnable waiting =
+          () -> {
+            timer.waiting();
+            requirePatience.run();
+          };
+      closeInTurns(open, once, waiting, meanwhile);
       closed.addAll(open);
-      shown.note(this, TableUses.Kind.CHANGES, Lists.map(List.copyOf(closed), Gates::table));
+      shown.note(this, TableUses.Kind.CHANGES, closed);
     } finally {
       shown.forget(open);
     }

@@ -140,4 +140,9 @@ public interface Storage extends ClusterLevel {
   default TableUses tableUses() {
     return new TableUses();
   }
+
+  /// Returns a timer for a table or advisory lock wait of the calling thread's statement.
+  default WaitTimer waitTimer() {
+    return WaitTimer.NONE;
+  }
 }
