@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.Carriers;
 import io.halcyon.router.activity.ClusterEvents;
+import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
@@ -43,6 +44,7 @@ import io.halcyon.router.siblings.ClusterSessions;
 import io.halcyon.router.siblings.ClusterStatistics;
 import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.siblings.OwnAnswers;
+import io.halcyon.router.siblings.SharedSettings;
 import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.sql.LoopTimeouts;
 import io.halcyon.router.sql.SqlConfig;
@@ -238,15 +240,19 @@ public final class Router implements AutoCloseable {
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
     OpenSessions open = new OpenSessions(clock, timeouts, room, statements, this::shownAddress);
-    TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress);
+    KeyNames keyNames = new KeyNames(engine, clock);
+    TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress, keyNames::ofOwn);
     Siblings others = cluster.siblings(this::name);
-    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others));
+    SharedSettings settings =
+        new SharedSettings(view, operators, others, statements, clock, this::shownAddress);
+    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others), settings);
     SqlServices services =
         new SqlServices(
             engine,
             clock,
             timeouts,
             sessions::incrementAndGet,
+            settings,
             access,
             open,
             new ClusterSessions(own, others),
@@ -277,6 +283,7 @@ public final class Router implements AutoCloseable {
             watches,
             feeds,
             operators,
+            keyNames,
             sql,
             new Exporter(dispatcher, transactions.oldReads()),
             new Loader(dispatcher, admission, bulk, clock),
@@ -296,7 +303,8 @@ public final class Router implements AutoCloseable {
     }
     serveHttp(
         metrics,
-        new Console(operators, events, new Activity(statements, transactions.conflicts()), clock),
+        new Console(
+            operators, events, new Activity(statements, transactions.conflicts(), keyNames), clock),
         tls,
         access);
     // First to go: a session that waits for its job would be waited for in vain.

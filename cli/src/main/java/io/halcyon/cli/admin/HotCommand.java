@@ -1,6 +1,7 @@
 package io.halcyon.cli.admin;
 
 import io.halcyon.cli.output.Bytes;
+import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
@@ -39,13 +40,16 @@ final class HotCommand implements Callable<Integer> {
   }
 
   private record Hot(ReplicaStatus replica, KeyLoad key) {
-    Row row() {
+    Row row(OutputFormat format) {
       double part = key.getRate() / replica.getLoad().getRate();
       Row row =
           Row.of("shard", "s" + replica.getShard()).with("requests/s", Math.round(key.getRate()));
       row.with("of the shard", "%.0f %%".formatted(100 * part));
       byte[] stored = key.getKey().toByteArray();
-      if (stored[0] == StoredKey.SQL) {
+      if (!key.getName().isEmpty() && format != OutputFormat.JSON) {
+        row.with("key", key.getName());
+      } else if (stored[0] == StoredKey.SQL) {
+        row.with("row", key.getName().isEmpty() ? null : key.getName());
         row.with("table", ByteBuffer.wrap(stored).getInt(KEYSPACE_BYTES));
         Bytes.TEXT.add(row, "key", tail(stored, StoredKey.SQL_PREFIX_BYTES));
       } else {
@@ -66,7 +70,7 @@ final class HotCommand implements Callable<Integer> {
           admin.cluster().getReplicasList().stream()
               .flatMap(HotCommand::keys)
               .sorted(Comparator.comparingDouble((Hot hot) -> hot.key().getRate()).reversed())
-              .map(Hot::row)
+              .map(hot -> hot.row(options.format()))
               .toList();
       if (rows.isEmpty()) {
         terminal.err().println("no hot keys");

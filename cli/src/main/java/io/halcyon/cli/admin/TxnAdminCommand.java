@@ -68,14 +68,17 @@ final class TxnAdminCommand implements Runnable {
             .with("writes", info.getWrites())
             .with("locks", info.getLocks());
     row.with("waits for", info.getWaitsForCount() == 0 ? null : info.getWaitsForList());
-    row.with("on key", text(info.getWaitsOnKey().toByteArray()));
+    row.with("on key", text(info.getWaitsOnRow(), info.getWaitsOnKey().toByteArray()));
     row.with("router", info.getRouterAddress());
     row.with("session", info.getSession() == 0 ? null : info.getSession());
     return row.with("client", info.getClientAddress().isEmpty() ? null : info.getClientAddress())
         .with("label", info.getLabel().isEmpty() ? null : info.getLabel());
   }
 
-  private static @org.jspecify.annotations.Nullable String text(byte[] key) {
+  private static @org.jspecify.annotations.Nullable String text(String row, byte[] key) {
+    if (!row.isEmpty()) {
+      return row;
+    }
     return key.length == 0 ? null : Bytes.TEXT.show(key);
   }
 
@@ -179,7 +182,7 @@ final class TxnAdminCommand implements Runnable {
             List.of(
                 row(info)
                     .with("request", RequestIds.show(request))
-                    .with("anchor", text(info.getAnchor().toByteArray()))
+                    .with("anchor", text(info.getAnchorRow(), info.getAnchor().toByteArray()))
                     .with("isolation", word(info.getIsolation()))
                     .with("restarts", info.getRestarts())));
         return 0;

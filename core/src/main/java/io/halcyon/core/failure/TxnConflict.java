@@ -47,8 +47,15 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
 
   /// Returns a sentence for people.
   public String explain() {
+    return explain(key.length == 0 ? "" : "key " + keyText());
+  }
+
+  /// Returns the sentence with other words for the key.
+  ///
+  /// @param place empty to leave the key out
+  public String explain(String place) {
     String who = other.isEmpty() ? "another transaction" : "transaction " + other;
-    String where = key.length == 0 ? "" : " on key " + keyText();
+    String where = place.isEmpty() ? "" : " on " + place;
     String what =
         switch (cause) {
           case READ_CHANGED -> who + " changed what this one had read" + where;

@@ -2,7 +2,7 @@ package io.halcyon.router.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.TxnConflict;
-import io.halcyon.core.key.StoredKey;
+import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.Recent;
 import io.halcyon.router.activity.StatementLog;
@@ -11,15 +11,11 @@ import io.halcyon.router.transact.Conflicts;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.record.Key;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// What this router's clients do, as the console's page wants it: `running` and `slow` statements,
 /// each with its `millis` by phase, and `conflicts`. Thread-safe.
-public record Activity(StatementLog statements, Recent<Conflict> conflicts) {
-  private static final int KEY_BYTES_SHOWN = 64;
+public record Activity(StatementLog statements, Recent<Conflict> conflicts, KeyNames keys) {
 
   String json() {
     return Json.object(json -> {
@@ -41,28 +37,14 @@ public record Activity(StatementLog statements, Recent<Conflict> conflicts) {
     json.writeEndObject();
   }
 
-  private static void write(JsonGenerator json, Conflict conflict) throws IOException {
+  private void write(JsonGenerator json, Conflict conflict) throws IOException {
     TxnConflict told = Conflicts.of(conflict);
     json.writeStringField(
         "cause", conflict.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '));
-    json.writeStringField("key", name(conflict.key()));
+    Key key = conflict.key();
+    json.writeStringField("key", key == null ? "" : keys.ofOwn(key.bytes()));
     json.writeStringField("other", told.other());
     json.writeNumberField("waitedMillis", conflict.waitedMillis());
     json.writeStringField("hint", told.hint());
-  }
-
-  private static String name(@Nullable Key key) {
-    if (key == null || key.bytes().length == 0) {
-      return "";
-    }
-    byte[] stored = key.bytes();
-    boolean row = stored[0] == StoredKey.SQL && stored.length >= StoredKey.SQL_PREFIX_BYTES;
-    Key rest =
-        new Key(
-            Arrays.copyOfRange(
-                stored,
-                row ? StoredKey.SQL_PREFIX_BYTES : 1,
-                Math.min(stored.length, KEY_BYTES_SHOWN)));
-    return (row ? "table " + ByteBuffer.wrap(stored).getInt(1) + ", " : "") + rest;
   }
 }

@@ -28,6 +28,7 @@ import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
 import io.halcyon.proto.v1.UndrainNodeRequest;
 import io.halcyon.proto.v1.UndrainNodeResponse;
+import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
@@ -37,9 +38,11 @@ import java.util.function.Supplier;
 /// The public Admin service. Blocks: each call on a virtual thread of its own.
 final class AdminService extends AdminGrpc.AdminImplBase {
   private final ClusterAdmin admin;
+  private final KeyNames keys;
   private final Duration timeoutDefault;
 
-  AdminService(ClusterAdmin admin, Duration timeoutDefault) {
+  AdminService(ClusterAdmin admin, KeyNames keys, Duration timeoutDefault) {
+    this.keys = keys;
     this.admin = admin;
     this.timeoutDefault = timeoutDefault;
   }
@@ -49,9 +52,10 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     answer(
         observer,
         () ->
-            request.getOmitState()
-                ? admin.cluster().toBuilder().clearState().build()
-                : admin.cluster());
+            keys.withHotKeys(
+                request.getOmitState()
+                    ? admin.cluster().toBuilder().clearState().build()
+                    : admin.cluster()));
   }
 
   @Override

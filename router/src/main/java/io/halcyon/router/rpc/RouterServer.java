@@ -2,6 +2,7 @@ package io.halcyon.router.rpc;
 
 import io.grpc.ServerInterceptors;
 import io.halcyon.router.access.Access;
+import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
@@ -50,6 +51,7 @@ public final class RouterServer implements AutoCloseable {
       Watches watches,
       Feeds feeds,
       ClusterAdmin admin,
+      KeyNames keyNames,
       SqlSessions sql,
       Exporter exporter,
       Loader loader,
@@ -109,7 +111,9 @@ public final class RouterServer implements AutoCloseable {
             .service(new SqlService(services.sql()).bindService())
             .service(
                 new FeedsService(services.feeds(), services.admin(), ADMIN_TIMEOUT).bindService())
-            .blocking(new AdminService(services.admin(), ADMIN_TIMEOUT).bindService())
+            .blocking(
+                new AdminService(services.admin(), services.keyNames(), ADMIN_TIMEOUT)
+                    .bindService())
             .blocking(
                 new BackupService(services.exporter(), services.loader(), services.tables())
                     .bindService())

@@ -15,6 +15,7 @@ import io.halcyon.proto.v1.TxnMustRestart;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRows;
 import io.halcyon.rpc.Failures;
+import io.halcyon.sql.encoding.DecodedKey;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -136,6 +137,10 @@ final class Answers {
 
   /// Returns a sentence about a commit whose answer never came.
   static String lost(TxnRef txn) {
+    if (DecodedKey.storageOf(txn.anchor().bytes()) != 0) {
+      // The user may be allowed to change the row without reading its key.
+      return "a shard did not answer the commit";
+    }
     return "the shard of key "
         + new Key(Conflicts.user(txn.anchor()))
         + " did not answer the commit";

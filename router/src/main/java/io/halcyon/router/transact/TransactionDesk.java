@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.BoundAnswer;
 import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;
 import io.halcyon.proto.v1.TxnEnd;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +41,13 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionDesk {
   private final Transactions transactions;
   private final Supplier<String> routerAddress;
+  private final Function<byte[], String> keys;
 
   /// @param routerAddress `host:port` of this router
-  public TransactionDesk(Transactions transactions, Supplier<String> routerAddress) {
+  /// @param keys names a key of SQL, without blocking
+  public TransactionDesk(
+      Transactions transactions, Supplier<String> routerAddress, Function<byte[], String> keys) {
+    this.keys = keys;
     this.transactions = transactions;
     this.routerAddress = routerAddress;
   }
@@ -113,13 +119,18 @@ public final class TransactionDesk {
 
   /// Tells of all transactions of this router.
   public CompletableFuture<List<TxnInfo>> all() {
-    return TransactionViews.of(transactions.all(), routerAddress.get());
+    return TransactionViews.of(transactions.all(), routerAddress.get(), keys);
+  }
+
+  /// Tells of the row locks of this router's transactions.
+  public CompletableFuture<List<TxnLocks>> rowLocks() {
+    return RowLockReport.of(transactions);
   }
 
   /// Tells of the transaction of a name if it is this router's, and else of none.
   public CompletableFuture<List<TxnInfo>> own(String name) {
     TransactionDriver own = find(name);
-    return TransactionViews.of(own == null ? List.of() : List.of(own), routerAddress.get());
+    return TransactionViews.of(own == null ? List.of() : List.of(own), routerAddress.get(), keys);
   }
 
   /// Returns whether the transaction of a name is this router's.

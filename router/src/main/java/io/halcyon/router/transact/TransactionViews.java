@@ -2,28 +2,37 @@ package io.halcyon.router.transact;
 
 import io.halcyon.proto.v1.TxnInfo;
 import io.halcyon.proto.v1.TxnIsolation;
+import io.halcyon.sql.encoding.DecodedKey;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// Looks at transactions, each on its own strand.
 final class TransactionViews {
   private TransactionViews() {}
 
-  static CompletableFuture<List<TxnInfo>> of(Collection<TransactionDriver> drivers, String router) {
-    List<CompletableFuture<TxnInfo>> views =
+  static CompletableFuture<List<TxnInfo>> of(
+      Collection<TransactionDriver> drivers, String router, Function<byte[], String> keys) {
+    return each(drivers, driver -> view(driver, router, keys));
+  }
+
+  static <T> CompletableFuture<List<T>> each(
+      Collection<TransactionDriver> drivers, Function<TransactionDriver, T> look) {
+    List<CompletableFuture<T>> views =
         drivers.stream()
             .map(driver ->
-                CompletableFuture.supplyAsync(() -> view(driver, router), driver.strand()::execute))
+                CompletableFuture.supplyAsync(() -> look.apply(driver), driver.strand()::execute))
             .toList();
     return CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
   }
 
-  private static TxnInfo view(TransactionDriver driver, String router) {
+  private static TxnInfo view(
+      TransactionDriver driver, String router, Function<byte[], String> keys) {
     Coordinator coordinator = driver.coordinator();
     Origin origin = driver.origin();
     TxnInfo.Builder info =
@@ -49,12 +58,12 @@ final class TransactionViews {
             .setLocks(coordinator.locks());
     TxnRef txn = coordinator.ref();
     if (txn != null) {
-      info.setAnchor(Answers.user(txn.anchor()));
+      info.setAnchor(Answers.user(txn.anchor())).setAnchorRow(row(txn.anchor(), keys));
     }
     coordinator.waitsFor().forEach(other -> info.addWaitsFor(TransactionNames.of(other)));
     Key key = coordinator.waitsOn();
     if (key != null) {
-      info.setWaitsOnKey(Answers.user(key));
+      info.setWaitsOnKey(Answers.user(key)).setWaitsOnRow(row(key, keys));
     }
     return info.build();
   }
@@ -71,5 +80,9 @@ final class TransactionViews {
       return TxnInfo.State.COMMITTING;
     }
     return driver.busy() ? TxnInfo.State.RUNNING : TxnInfo.State.IDLE;
+  }
+
+  private static String row(Key key, Function<byte[], String> keys) {
+    return DecodedKey.storageOf(key.bytes()) == 0 ? "" : keys.apply(key.bytes());
   }
 }

@@ -3,26 +3,39 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The storage's failures as errors of SQL. Stateless.
 final class Failed {
   private Failed() {}
 
+  /// Returns an error that names no key.
   static SqlError of(HalcyonException exception) {
+    return of(exception, _ -> null);
+  }
+
+  /// @param keys describes a stored key as far as the user may see it; null for not at all
+  static SqlError of(HalcyonException exception, Function<byte[], @Nullable String> keys) {
     Failure failure = exception.failure();
-    String message = failure.message();
+    // A shard's own message has the key.
+    String message =
+        failure instanceof Failure.Blocked ? "blocked by another transaction" : failure.message();
     return switch (failure) {
-      case Failure.Conflicted(TxnConflict conflict) -> lost(conflict);
-      case Failure.MustRestart(TxnConflict conflict) -> lost(conflict);
+      case Failure.Conflicted(TxnConflict conflict) -> lost(conflict, keys);
+      case Failure.MustRestart(TxnConflict conflict) -> lost(conflict, keys);
       case Failure.LockNotAvailable(TxnConflict conflict) ->
           new SqlError(
                   SqlState.LOCK_NOT_AVAILABLE,
                   conflict.cause() == TxnConflict.Cause.LOCK_TIMEOUT
                       ? "canceling statement due to lock timeout"
                       : "could not obtain lock on row")
-              .withDetail(conflict.explain());
+              .withDetail(detail(conflict, keys));
       case Failure.TxnEnded(Failure.EndCause cause, _) ->
           switch (cause) {
             case IDLE ->
@@ -63,7 +76,7 @@ final class Failed {
     };
   }
 
-  private static SqlError lost(TxnConflict conflict) {
+  private static SqlError lost(TxnConflict conflict, Function<byte[], @Nullable String> keys) {
     String state =
         conflict.cause() == TxnConflict.Cause.DEADLOCK
             ? SqlState.DEADLOCK_DETECTED
@@ -73,7 +86,16 @@ final class Failed {
             ? "deadlock detected"
             : "could not serialize access due to a concurrent transaction";
     return new SqlError(state, message)
-        .withDetail(conflict.explain())
+        .withDetail(detail(conflict, keys))
         .withHint("The transaction might succeed if retried.");
+  }
+
+  private static String detail(TxnConflict conflict, Function<byte[], @Nullable String> keys) {
+    byte[] stored =
+        ByteBuffer.allocate(1 + conflict.key().length)
+            .put(StoredKey.SQL)
+            .put(conflict.key())
+            .array();
+    return conflict.explain(Objects.requireNonNullElse(keys.apply(stored), ""));
   }
 }

@@ -1,22 +1,18 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Authority;
 import java.util.List;
-import java.util.Set;
 
 /// Which errors may tell of rows that policies or privileges keep from a user. Stateless.
 final class HiddenRows {
   private HiddenRows() {}
 
-  /// Returns whether an error's detail may quote one: as a row that fails, or as the key at which
-  /// another transaction was met.
+  /// Returns whether an error's detail may quote one.
   static boolean mayBeIn(SqlError error, CatalogView view, Authority user) {
     SqlError.Subject subject = error.subject();
     if (subject != null && subject.schema() != null && subject.table() != null) {
@@ -25,15 +21,6 @@ final class HiddenRows {
           && (!user.may(Privilege.SELECT, found.id())
               || (found instanceof TableDescriptor table && user.isUnderPoliciesOf(table)));
     }
-    boolean conflict =
-        Set.of(
-                SqlState.SERIALIZATION_FAILURE,
-                SqlState.DEADLOCK_DETECTED,
-                SqlState.LOCK_NOT_AVAILABLE)
-            .contains(error.sqlState());
-    return conflict
-        && !user.isSuperuser()
-        && (user.hasHiddenColumns()
-            || Lists.any(view.snapshot().secured(), user::isUnderPoliciesOf));
+    return false;
   }
 }

@@ -79,9 +79,8 @@ final class Losses {
     again = false;
   }
 
-  /// Takes note of how the transaction under way has failed, and returns that as an error of SQL.
-  SqlError explained(HalcyonException exception, EngineTransaction now) {
-    SqlError error = Failed.of(exception);
+  /// Takes note of how the transaction under way has failed, and returns its error with advice.
+  SqlError explained(SqlError error, HalcyonException exception, EngineTransaction now) {
     TxnConflict conflict =
         switch (exception.failure()) {
           case Failure.MustRestart(TxnConflict met) -> met;

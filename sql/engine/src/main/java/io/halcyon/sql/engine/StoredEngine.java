@@ -123,6 +123,11 @@ public final class StoredEngine implements SqlEngine {
     return storage.look(this::snapshot);
   }
 
+  /// Returns the newest catalog that this process has read, without blocking.
+  public CatalogSnapshot cachedCatalog() {
+    return newest.snapshot();
+  }
+
   /// Changes the catalog beside all sessions, in a transaction of its own. Blocks.
   ///
   /// @return what came of it

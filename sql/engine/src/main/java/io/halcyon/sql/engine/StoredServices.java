@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.context.Acting;
 import io.halcyon.sql.context.AdvisoryLock;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.Firing;
 import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.context.SessionContext;
@@ -33,6 +34,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.KeyDescriber;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.privilege.SessionRights;
 import io.halcyon.sql.privilege.SetRole;
@@ -45,6 +47,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -195,8 +198,9 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   }
 
   @Override
-  public List<AdvisoryLockStore.Granted> advisoryLocks() {
-    return engine.storage().look(AdvisoryLockStore::granted);
+  public List<AdvisoryLockStore.Granted> advisoryLocks(
+      Predicate<AdvisoryLockStore.Granted> wanted) {
+    return engine.storage().look(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));
   }
 
   @Override
@@ -224,6 +228,12 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   @Override
   public List<Integer> blockers(int processId) {
     return above.blockers(processId);
+  }
+
+  @Override
+  public ClusterLocks clusterLocks() {
+    requirePresent("access to sessions");
+    return above.clusterLocks();
   }
 
   @Override
@@ -361,6 +371,21 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     }
   }
 
+  /// Describes a stored key for an error. That of a `SECURITY DEFINER` function reaches its
+  /// callers, so it shows no values.
+  @Nullable String describeKey(byte[] key) {
+    CatalogView view = catalog.get();
+    Acting acting = acting();
+    if (view == null || authority == null || acting == null) {
+      return null;
+    }
+    KeyDescriber keys =
+        acting.reason() == Acting.Reason.DEFINER
+            ? KeyDescriber.withoutValues(view.snapshot())
+            : KeyDescriber.of(view.snapshot(), authority);
+    return keys.describe(key);
+  }
+
   /// Returns an error without what it tells of rows that the user may not read.
   SqlError discreet(SqlError error) {
     CatalogView view = catalog.get();
@@ -476,6 +501,16 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   @Override
   public List<NamedStatement> preparedStatements() {
     return above.preparedStatements();
+  }
+
+  @Override
+  public boolean reloadSettings() {
+    requirePresent("pg_reload_conf");
+    if (!superuser()) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_reload_conf");
+    }
+    return above.reloadSettings();
   }
 
   @Override

@@ -620,7 +620,8 @@ final class StoredSession implements EngineSession {
         throw SqlError.cancelled();
       }
       EngineTransaction now = transaction;
-      SqlError error = now == null ? Failed.of(e) : losses.explained(e, now);
+      SqlError failed = Failed.of(e, services::describeKey);
+      SqlError error = now == null ? failed : losses.explained(failed, e, now);
       throw services.discreet(presumptions.first(error, now));
     } catch (SqlError e) {
       throw services.discreet(presumptions.first(e, transaction));

@@ -209,18 +209,6 @@ public final class Authority {
     return Lists.any(rights, each -> Lists.any(each.entriesOn(object), wanted));
   }
 
-  /// Returns whether the user has column privileges on a relation without `SELECT` on all of it.
-  public boolean hasHiddenColumns() {
-    return Lists.any(
-        rights,
-        each ->
-            Lists.any(
-                each.entries().keySet(),
-                object ->
-                    hasEntry(object, entry -> entry.column() != AclEntry.WHOLE)
-                        && !may(Privilege.SELECT, object)));
-  }
-
   /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
   /// of its roles that has the most of the grant options.
   public int grantor(Set<Privilege> privileges, int object, int column) {

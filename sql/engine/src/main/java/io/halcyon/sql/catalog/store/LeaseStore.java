@@ -1,11 +1,15 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /// How leases of the catalog, fences against them, and the gates of tables are stored: beside the
 /// catalog, on its shard.
@@ -57,6 +61,17 @@ public final class LeaseStore {
         .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();
+  }
+
+  /// Returns the number of the gate that has a key; 0 if it is another key.
+  public static int gateOf(byte[] key) {
+    byte[] prefix = CatalogIndex.GATES.key().toBytes();
+    if (Arrays.mismatch(prefix, key) != prefix.length || key.length != gate(0).length) {
+      return 0;
+    }
+    KeyDecoder columns = new KeyDecoder(key, prefix.length, key.length - prefix.length);
+    return (Integer)
+        Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
   }
 
   private static List<Held> all(StorageTransaction transaction, CatalogIndex index) {
