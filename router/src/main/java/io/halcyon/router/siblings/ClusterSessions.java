@@ -1,19 +1,19 @@
 package io.halcyon.router.siblings;
 
-import static java.util.Collections.disjoint;
-
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.RouterQuestion.ListSessions;
 import io.halcyon.proto.internal.v1.RouterQuestion.SignalSession;
 import io.halcyon.proto.internal.v1.SessionInfo;
+import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.router.transact.TransactionLists;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.StatisticsSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of SQL at all routers. Thread-safe; blocks.
@@ -61,7 +60,25 @@ public final class ClusterSessions implements Sessions {
 
   @Override
   public Listing list() {
-    Siblings.Answers answers = routers.ask(LIST, _ -> false);
+    return listing(routers.ask(LIST, _ -> false));
+  }
+
+  @Override
+  public ClusterLocks locks() {
+    Siblings.Answers answers =
+        routers.ask(
+            RouterQuestion.newBuilder()
+                .setListSessions(ListSessions.newBuilder().setWithRowLocks(true))
+                .build(),
+            _ -> false);
+    List<TxnLocks> rows = answers.all(RouterAnswer::getRowLocksList);
+    return new ClusterLocks(
+        listing(answers),
+        ReportedLocks.rows(rows),
+        rows.stream().mapToLong(TxnLocks::getOmitted).sum());
+  }
+
+  private static Listing listing(Siblings.Answers answers) {
     return new Listing(
         answers.all(RouterAnswer::getSessionsList).stream()
             .map(ClusterSessions::report)
@@ -114,32 +131,28 @@ public final class ClusterSessions implements Sessions {
 
   @Override
   public Map<Integer, SortedSet<Integer>> blockers() {
+    List<SessionInfo> sessions = routers.ask(LIST, _ -> false).all(RouterAnswer::getSessionsList);
+    Map<Integer, SortedSet<Integer>> blockers = rowAndTableBlockers(sessions);
+    for (SessionInfo waiter : Lists.filter(sessions, SessionInfo::hasAdvisoryWait)) {
+      blockers.put(waiter.getProcessId(), new TreeSet<>(waiter.getAdvisoryWait().getHoldersList()));
+    }
+    return blockers;
+  }
+
+  @Override
+  public Map<Integer, SortedSet<Integer>> rowAndTableBlockers() {
+    return rowAndTableBlockers(routers.ask(LIST, _ -> false).all(RouterAnswer::getSessionsList));
+  }
+
+  private Map<Integer, SortedSet<Integer>> rowAndTableBlockers(List<SessionInfo> sessions) {
     Map<Integer, SortedSet<Integer>> blockers =
         new HashMap<>(
             TransactionLists.blockingSessions(
                 routers
                     .ask(ClusterTransactions.LIST, _ -> false)
                     .all(RouterAnswer::getTransactionsList)));
-    List<SessionInfo> all = routers.ask(LIST, _ -> false).all(RouterAnswer::getSessionsList);
-    for (SessionInfo waiter : all) {
-      if (waiter.getAwaitsUseCount() + waiter.getAwaitsChangeCount() > 0) {
-        blockers.put(
-            waiter.getProcessId(),
-            all.stream()
-                .filter(other -> waitsForTable(waiter, other))
-                .map(SessionInfo::getProcessId)
-                .collect(Collectors.toCollection(TreeSet::new)));
-      }
-    }
+    blockers.putAll(ReportedLocks.tableBlockers(sessions));
     return blockers;
-  }
-
-  private static boolean waitsForTable(SessionInfo waiter, SessionInfo other) {
-    return waiter.getProcessId() != other.getProcessId()
-        && !(disjoint(waiter.getAwaitsChangeList(), other.getUsesList())
-            && disjoint(waiter.getAwaitsChangeList(), other.getChangesList())
-            && disjoint(waiter.getAwaitsUseList(), other.getChangesList())
-            && disjoint(waiter.getAwaitsUseList(), other.getAwaitsChangeList()));
   }
 
   private static void requireAll(Siblings.Answers answers, int processId) {
@@ -170,15 +183,6 @@ public final class ClusterSessions implements Sessions {
             info.getTransactionMillis(),
             info.getStatementMillis(),
             info.getChangedMillis()),
-        locks(info));
-  }
-
-  private static List<TableLock> locks(SessionInfo info) {
-    List<TableLock> locks = new ArrayList<>();
-    info.getUsesList().forEach(table -> locks.add(new TableLock(table, false, true)));
-    info.getAwaitsUseList().forEach(table -> locks.add(new TableLock(table, false, false)));
-    info.getChangesList().forEach(table -> locks.add(new TableLock(table, true, true)));
-    info.getAwaitsChangeList().forEach(table -> locks.add(new TableLock(table, true, false)));
-    return locks.stream().distinct().toList();
+        ReportedLocks.of(info));
   }
 }

@@ -6,14 +6,11 @@ import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.proto.v1.AbortTransactionResponse;
-import io.halcyon.proto.v1.TxnInfo;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.transact.TransactionDesk;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// What this router answers about its own sessions and transactions, to itself and to the others.
 /// Thread-safe; blocks.
@@ -21,8 +18,14 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
   private final OpenSessions sessions;
   private final TransactionDesk desk;
   private final ClusterStatistics statistics;
+  private final SharedSettings settings;
 
-  public OwnAnswers(OpenSessions sessions, TransactionDesk desk, ClusterStatistics statistics) {
+  public OwnAnswers(
+      OpenSessions sessions,
+      TransactionDesk desk,
+      ClusterStatistics statistics,
+      SharedSettings settings) {
+    this.settings = settings;
     this.sessions = sessions;
     this.desk = desk;
     this.statistics = statistics;
@@ -37,8 +40,14 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
   public RouterAnswer apply(RouterQuestion question) {
     RouterAnswer.Builder answer = RouterAnswer.newBuilder();
     switch (question.getKindCase()) {
-      case LIST_SESSIONS -> answer.addAllSessions(list(question.getListSessions()));
       case STATISTICS -> answer.setStatistics(statistics.answer(question.getStatistics()));
+      case LIST_SESSIONS -> {
+        answer.addAllSessions(list(question.getListSessions()));
+        if (question.getListSessions().getWithRowLocks()) {
+          answer.addAllRowLocks(desk.rowLocks().join());
+        }
+      }
+      case GET_APPLIED_SETTINGS -> answer.setAppliedSettings(settings.applied());
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
       case LIST_TRANSACTIONS -> answer.addAllTransactions(desk.all().join());
       case GET_TRANSACTION ->
@@ -57,18 +66,9 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
   }
 
   private List<SessionInfo> list(RouterQuestion.ListSessions list) {
-    List<OpenSession> wanted =
-        (list.hasProcessId() ? sessions.find(list.getProcessId()).stream() : sessions.all())
-            .toList();
-    if (wanted.isEmpty()) {
-      return List.of();
-    }
-    Set<Integer> blocked =
-        desk.all().join().stream()
-            .filter(info -> info.getWaitsForCount() > 0)
-            .map(TxnInfo::getSession)
-            .collect(Collectors.toSet());
-    return wanted.stream().map(session -> session.info(blocked::contains)).toList();
+    return (list.hasProcessId() ? sessions.find(list.getProcessId()).stream() : sessions.all())
+        .map(OpenSession::info)
+        .toList();
   }
 
   private boolean signal(RouterQuestion.SignalSession signal) {

@@ -95,7 +95,7 @@ public final class TxnHarness {
       admission = new Admission(admissionConfig);
       transactions = new Transactions(dispatcher, loop, loop, admission, config, events);
       oneShots = new OneShots(transactions);
-      desk = new TransactionDesk(transactions, () -> "router:1");
+      desk = new TransactionDesk(transactions, () -> "router:1", _ -> "");
       front =
           new KvFront(
               dispatcher,

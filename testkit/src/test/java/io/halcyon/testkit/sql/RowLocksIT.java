@@ -364,7 +364,8 @@ class RowLocksIT {
                 SqlException.class,
                 e -> {
                   assertThat(e.sqlState()).isEqualTo("40001");
-                  assertThat(e.detail().isEmpty()).isEqualTo(role.equals("tenant"));
+                  assertThat(e.detail().toString())
+                      .contains(role.equals("tenant") ? "on mails;" : "on mails(address='secret");
                 });
       }
     }

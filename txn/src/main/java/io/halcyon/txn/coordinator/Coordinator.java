@@ -294,6 +294,11 @@ public final class Coordinator {
     return Math.max(desk.attempt().reads().locks(), desk.attempt().locks().count());
   }
 
+  /// Returns the first keys that have a {@link #lockMode}.
+  public List<Key> lockedKeys(int limit) {
+    return desk.attempt().locks().first(limit);
+  }
+
   /// Returns how a key is locked; null if it is not, or shards do not know all modes.
   public @Nullable LockMode lockMode(Key key) {
     return desk.attempt().locks().mode(key);

@@ -74,6 +74,11 @@ final class HeldLocks {
     return latest;
   }
 
+  /// Returns the keys that were locked first.
+  List<Key> first(int limit) {
+    return held.keySet().stream().limit(limit).toList();
+  }
+
   int count() {
     return held.size();
   }

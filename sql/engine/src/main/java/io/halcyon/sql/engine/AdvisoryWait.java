@@ -80,7 +80,7 @@ final class AdvisoryWait implements AutoCloseable {
   /// Returns the sessions on a way from this one back to it, on which none has begun to wait for an
   /// advisory lock later; empty if there is no such way.
   private List<Integer> cycle() {
-    Map<Integer, SortedSet<Integer>> blockers = sessions.blockers();
+    Map<Integer, SortedSet<Integer>> blockers = sessions.rowAndTableBlockers();
     return storage.look(snapshot -> {
       Map<Integer, Integer> reachedFrom = new HashMap<>();
       Deque<Integer> open = new ArrayDeque<>(List.of(processId));

@@ -37,7 +37,7 @@ final class Claims implements AutoCloseable {
   synchronized boolean want(Collection<Integer> tables) {
     newest = Lists.filter(tables, table -> !wanted.contains(table));
     if (wanted.addAll(newest)) {
-      shown.note(this, TableUses.Kind.USES, tablesInUse());
+      shown.note(this, TableUses.Kind.USES, wanted);
     }
     return !gates.holds(wanted);
   }
@@ -57,18 +57,13 @@ final class Claims implements AutoCloseable {
               });
     } finally {
       shown.forget(gates);
-      shown.note(this, TableUses.Kind.USES, tablesInUse());
+      shown.note(this, TableUses.Kind.USES, wanted);
     }
   }
 
-  private List<Integer> tablesInUse() {
-    return Lists.filter(wanted, gate -> !Gates.isOfWriters(gate));
-  }
-
   private void showWaiting() {
-    shown.note(
-        this, TableUses.Kind.USES, Lists.filter(tablesInUse(), table -> !newest.contains(table)));
-    shown.note(gates, TableUses.Kind.AWAITS_USE, Gates.tables(newest));
+    shown.note(this, TableUses.Kind.USES, Lists.filter(wanted, table -> !newest.contains(table)));
+    shown.note(gates, TableUses.Kind.AWAITS_USE, newest);
   }
 
   /// Locks those that no change has yet. The transaction can end meanwhile, however long the

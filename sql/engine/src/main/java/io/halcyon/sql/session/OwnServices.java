@@ -6,12 +6,14 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.Firing;
 import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.EngineSession;
@@ -35,6 +37,7 @@ final class OwnServices implements DescribingServices {
   private final Notices notices;
   private final @Nullable Variables variables;
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
+  private @Nullable ClusterLocks locks;
 
   // For whom its functions run.
   private Acting calling;
@@ -148,6 +151,14 @@ final class OwnServices implements DescribingServices {
   }
 
   @Override
+  public boolean reloadSettings() {
+    List<String> missing = settings.system().awaitRouters();
+    missing.forEach(server ->
+        notice(new SqlError(SqlState.WARNING, server + " has not confirmed the settings")));
+    return missing.isEmpty();
+  }
+
+  @Override
   public List<Setting> settings() {
     return settings.list();
   }
@@ -183,6 +194,14 @@ final class OwnServices implements DescribingServices {
       blockers = sessions.blockers();
     }
     return List.copyOf(blockers.getOrDefault(processId, Collections.emptySortedSet()));
+  }
+
+  @Override
+  public ClusterLocks clusterLocks() {
+    if (locks == null) {
+      locks = sessions.locks();
+    }
+    return locks;
   }
 
   @Override

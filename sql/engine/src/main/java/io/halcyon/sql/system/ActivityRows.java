@@ -68,6 +68,8 @@ final class ActivityRows {
         switch (activity.waitsFor()) {
           case "client" -> rows.set("wait_event_type", "Client").set("wait_event", "ClientRead");
           case "lock" -> rows.set("wait_event_type", "Lock").set("wait_event", "tuple");
+          case "intent" -> rows.set("wait_event_type", "Lock").set("wait_event", "transactionid");
+          case "advisory" -> rows.set("wait_event_type", "Lock").set("wait_event", "advisory");
           case "table" -> rows.set("wait_event_type", "Lock").set("wait_event", "relation");
           case "read" -> rows.set("wait_event_type", "IO").set("wait_event", "ShardRead");
           case "write" -> rows.set("wait_event_type", "IO").set("wait_event", "ShardWrite");

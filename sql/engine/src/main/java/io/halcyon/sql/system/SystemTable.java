@@ -41,6 +41,13 @@ record SystemTable(
     return of(Objects.requireNonNull(DEFINITIONS.get(name), name), source);
   }
 
+  /// Returns one of PostgreSQL's with further columns behind its own.
+  static SystemTable extended(String name, String columns, Source source) {
+    String[] row = Objects.requireNonNull(DEFINITIONS.get(name), name).clone();
+    row[4] += "," + columns;
+    return of(row, source);
+  }
+
   /// Returns a view that PostgreSQL does not have.
   ///
   /// @param oid one that no other relation has

@@ -315,7 +315,14 @@ public interface SessionServices {
   ///
   /// @param initial what the session began with
   /// @param fixed whether it cannot be changed
-  record Setting(String name, String value, String initial, boolean fixed) {}
+  /// @param source null if its values tell where it comes from
+  record Setting(
+      String name, String value, String initial, boolean fixed, @Nullable String source) {}
+
+  /// Waits for all routers to apply `ALTER SYSTEM`; returns whether they have confirmed it.
+  default boolean reloadSettings() {
+    throw SqlError.unsupported("a setting outside of a session");
+  }
 
   /// Returns all settings.
   default List<Setting> settings() {
@@ -467,6 +474,11 @@ public interface SessionServices {
   /// Returns the sessions that one waits for, as it was when the statement first asked about any.
   default List<Integer> blockers(int processId) {
     return List.of();
+  }
+
+  /// Returns the locks of all routers, as they were when the statement first asked.
+  default ClusterLocks clusterLocks() {
+    return sessions().locks();
   }
 
   /// Returns the number that a client needs to cancel what the session does.

@@ -27,11 +27,16 @@ public interface Sessions {
   record Listing(List<Report> sessions, List<String> silent) {}
 
   /// @param openedMillis since 1970
-  record Report(
-      int processId, Peer peer, long openedMillis, Activity activity, List<TableLock> locks) {}
+  record Report(int processId, Peer peer, long openedMillis, Activity activity, Locks locks) {}
+
+  /// A session's table locks, and the advisory lock that it waits for.
+  ///
+  /// @param waitMillis when its wait for either began, since 1970; 0 if that is not known
+  record Locks(
+      List<TableLock> tables, ClusterLocks.@Nullable AdvisoryWait advisory, long waitMillis) {}
 
   /// A metadata lock that a session holds or waits for.
-  record TableLock(int table, boolean exclusive, boolean granted) {}
+  record TableLock(int table, ClusterLocks.Mode mode, boolean granted) {}
 
   /// Who is connected to what.
   record Peer(
@@ -45,7 +50,7 @@ public interface Sessions {
   /// What a session is at. Times are since 1970; 0 for none.
   ///
   /// @param state in PostgreSQL's words
-  /// @param waitsFor `client`, `lock`, `table`, `read`, `write`, or empty
+  /// @param waitsFor `client`, `lock`, `intent`, `table`, `advisory`, `read`, `write`, or empty
   /// @param statement the one under way, or the last; without its constants
   record Activity(
       String state,
@@ -57,6 +62,15 @@ public interface Sessions {
 
   default Listing list() {
     return new Listing(List.of(), List.of());
+  }
+
+  default ClusterLocks locks() {
+    return new ClusterLocks(list(), List.of(), 0);
+  }
+
+  /// As {@link #blockers}, without the waits for advisory locks.
+  default Map<Integer, SortedSet<Integer>> rowAndTableBlockers() {
+    return blockers();
   }
 
   /// Returns null if there is no such session.

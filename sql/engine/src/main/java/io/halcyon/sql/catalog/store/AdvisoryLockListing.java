@@ -1,9 +1,10 @@
 package io.halcyon.sql.catalog.store;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The services of a session that has access to the cluster's advisory locks.
 public interface AdvisoryLockListing {
-  /// Returns the locks that are held now, in all databases.
-  List<AdvisoryLockStore.Granted> advisoryLocks();
+  /// Returns the wanted locks that are held now, in all databases.
+  List<AdvisoryLockStore.Granted> advisoryLocks(Predicate<AdvisoryLockStore.Granted> wanted);
 }

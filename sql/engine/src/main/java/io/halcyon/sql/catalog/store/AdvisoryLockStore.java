@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
@@ -96,8 +97,8 @@ public final class AdvisoryLockStore {
   /// @param kind as for {@link #space}
   public record Granted(int database, int kind, long number, Holder holder) {}
 
-  /// Returns all locks that are held at the transaction's snapshot.
-  public static List<Granted> granted(StorageTransaction transaction) {
+  /// Returns the wanted locks that are held at the transaction's snapshot.
+  public static List<Granted> granted(StorageTransaction transaction, Predicate<Granted> wanted) {
     List<Granted> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
@@ -111,7 +112,10 @@ public final class AdvisoryLockStore {
               (Long) Objects.requireNonNull(columns.next(Scalar.INT8, KeyOrder.ASC_NULLS_LAST));
           int database = space >>> 1 == 0 ? DatabaseDescriptor.FIRST_ID : space >>> 1;
           for (Holder holder : unexpired(value, transaction)) {
-            all.add(new Granted(database, space & 1, number, holder));
+            Granted lock = new Granted(database, space & 1, number, holder);
+            if (wanted.test(lock)) {
+              all.add(lock);
+            }
           }
         });
     return all;
