@@ -15,6 +15,7 @@ import io.halcyon.node.replica.Rings;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.node.system.HistoryHolds;
+import io.halcyon.node.system.SystemSettingRecords;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -27,6 +28,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.SetRebalanceRequest;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.release.Levels;
@@ -201,6 +203,14 @@ final class Administration implements AdminService.Host {
     RuleRecords.named(after, request.getDefine().getName())
         .ifPresent(rule -> response.setGroup(rule.getGroup()));
     return response.build();
+  }
+
+  @Override
+  public long setSystemSetting(SetSystemSettingRequest request) {
+    return current()
+        .systemLeader()
+        .change(before -> SystemSettingRecords.changed(before, request))
+        .getVersion();
   }
 
   @Override

@@ -11,5 +11,8 @@ public final class ClusterSettings {
 
   public static final String PAUSED = "paused";
 
+  /// Precedes the name of each setting that `ALTER SYSTEM` has stored.
+  public static final String SQL_PREFIX = "sql.";
+
   private ClusterSettings() {}
 }

@@ -22,6 +22,8 @@ import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetRebalanceResponse;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
+import io.halcyon.proto.v1.SetSystemSettingResponse;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -54,6 +56,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     /// Makes the cluster work at the newest level that all its nodes can; returns that.
     int finalizeUpgrade();
+
+    /// Stores a setting of `ALTER SYSTEM`; returns the version of the state that has it.
+    long setSystemSetting(SetSystemSettingRequest request);
 
     /// Sets, renews or ends a router's hold on old versions.
     void holdHistory(HoldHistoryRequest request);
@@ -141,6 +146,17 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   public void changePlacement(
       ChangePlacementRequest request, StreamObserver<ChangePlacementResponse> responses) {
     Unary.answer(responses, () -> host.changePlacement(request));
+  }
+
+  @Override
+  public void setSystemSetting(
+      SetSystemSettingRequest request, StreamObserver<SetSystemSettingResponse> responses) {
+    Unary.answer(
+        responses,
+        () ->
+            SetSystemSettingResponse.newBuilder()
+                .setStateVersion(host.setSystemSetting(request))
+                .build());
   }
 
   @Override

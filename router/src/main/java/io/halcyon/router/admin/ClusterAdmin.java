@@ -31,6 +31,8 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetRebalanceResponse;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
+import io.halcyon.proto.v1.SetSystemSettingResponse;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
@@ -188,6 +190,11 @@ public final class ClusterAdmin {
 
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {
     return atSystemLeader(timeout, (node, left) -> node.finalizeUpgrade(request, left));
+  }
+
+  public SetSystemSettingResponse setSystemSetting(
+      SetSystemSettingRequest request, Duration timeout) {
+    return atSystemLeader(timeout, (node, left) -> node.setSystemSetting(request, left));
   }
 
   public void holdHistory(HoldHistoryRequest request, Duration timeout) {

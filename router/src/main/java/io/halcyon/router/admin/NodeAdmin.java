@@ -25,6 +25,8 @@ import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetRebalanceResponse;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
+import io.halcyon.proto.v1.SetSystemSettingResponse;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -51,6 +53,8 @@ public interface NodeAdmin {
   ChangePlacementResponse changePlacement(ChangePlacementRequest request, Duration timeout);
 
   FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout);
+
+  SetSystemSettingResponse setSystemSetting(SetSystemSettingRequest request, Duration timeout);
 
   HoldHistoryResponse holdHistory(HoldHistoryRequest request, Duration timeout);
 

@@ -32,6 +32,8 @@ import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetRebalanceResponse;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
+import io.halcyon.proto.v1.SetSystemSettingResponse;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -89,6 +91,12 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
   @Override
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {
     return call(timeout, stub -> stub.finalizeUpgrade(request));
+  }
+
+  @Override
+  public SetSystemSettingResponse setSystemSetting(
+      SetSystemSettingRequest request, Duration timeout) {
+    return call(timeout, stub -> stub.setSystemSetting(request));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.settings.SystemSettings;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.Map;
 import java.util.function.IntSupplier;
@@ -30,6 +31,7 @@ public record SqlServices(
     PhysicalClock clock,
     Timeouts timeouts,
     IntSupplier processIds,
+    SystemSettings system,
     Access access,
     OpenSessions open,
     ClusterSessions everywhere,
@@ -50,6 +52,7 @@ public record SqlServices(
     DatabaseDescriptor found = admission.database();
     Settings settings = new Settings(caller.name(), admission.settings(asked));
     settings.locale(found.collation());
+    settings.follow(system);
     Oversight oversight = access.oversight(caller, found);
     Identity who =
         new Identity(

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Difference;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,5 +28,20 @@ public final class Audit {
         .addKeyValue("did", did)
         .addKeyValue("objects", names)
         .log("schema changed, if its transaction commits");
+  }
+
+  /// Records an `ALTER SYSTEM`, whether it has succeeded or not.
+  ///
+  /// @param name null for all
+  /// @param value null unless it is valid
+  public static void alteredSystem(
+      String user, String did, @Nullable String name, @Nullable String value, String sqlState) {
+    log.atInfo()
+        .addKeyValue("user", user)
+        .addKeyValue("did", did)
+        .addKeyValue("setting", name == null ? "ALL" : "%.200s".formatted(name))
+        .addKeyValue("value", value == null ? "" : "%.1024s".formatted(value))
+        .addKeyValue("sqlstate", sqlState)
+        .log("system setting");
   }
 }

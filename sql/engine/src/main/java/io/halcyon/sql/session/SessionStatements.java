@@ -88,6 +88,10 @@ final class SessionStatements {
       case SessionStatement.Set set -> set(set);
       case SessionStatement.Reset(_, String name) -> reset(name);
       case SessionStatement.Show show -> show(show);
+      case SessionStatement.AlterSystem alter -> {
+        AlterSystem.run(alter, session, inBlock());
+        done("ALTER SYSTEM");
+      }
       case SessionStatement.Prepare prepare -> {
         session.named().prepare(prepare);
         done("PREPARE");

@@ -120,6 +120,7 @@ public final class SqlSession implements AutoCloseable {
   /// Without effect if the last request is not: then this is a part of it.
   public void asked() {
     cancels.asked();
+    settings.refresh();
   }
 
   /// The session waits for its client.

@@ -416,6 +416,12 @@ public final class SettingValues {
 
   /// Returns the notice for a setting that {@link #isIgnored}.
   public static SqlError noEffect(String name) {
+    if (SystemSettingRules.isOfRouter(name)) {
+      return new SqlError(
+              SqlState.SUCCESSFUL_COMPLETION,
+              "parameter \"%s\" has no effect on a single session".formatted(name))
+          .withHint("Use ALTER SYSTEM to change it on all routers.");
+    }
     return new SqlError(
         SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name));
   }

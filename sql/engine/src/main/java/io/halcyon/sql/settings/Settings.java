@@ -12,10 +12,12 @@ import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -66,8 +68,18 @@ public final class Settings {
   private boolean allTold;
   private final SettingMemory memory = new SettingMemory(this::bytes);
 
+  private SystemSettings system = SystemSettings.NONE;
+  private SystemSettings.Values applied = SystemSettings.Values.NONE;
+  // What takes precedence over ALTER SYSTEM: settings of the connection, and those SET since.
+  private final Set<String> ofConnection;
+  private Set<String> assigned = Set.of();
+  private Set<String> assignedBeforeTransaction = Set.of();
+
   private record Savepoint(
-      Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
+      Map<String, String> values,
+      Map<String, String> beforeLocal,
+      TransactionMode mode,
+      Set<String> assigned) {}
 
   public Settings(String user, Map<String, String> asked) {
     this.user = user;
@@ -81,6 +93,55 @@ public final class Settings {
       set(name, StoredSettings.usable(name, value));
       initial.put(name, get(name));
     });
+    ofConnection = assigned;
+    assigned = Set.of();
+  }
+
+  /// Follows `ALTER SYSTEM` from now on. Called before the first statement.
+  public void follow(SystemSettings shared) {
+    system = shared;
+    refresh();
+  }
+
+  public SystemSettings system() {
+    return system;
+  }
+
+  /// Takes over what `ALTER SYSTEM` has changed, unless a transaction is under way.
+  public void refresh() {
+    SystemSettings.Values now = system.current();
+    if (mode != null || now.equals(applied)) {
+      return;
+    }
+    Stream.concat(applied.altered().keySet().stream(), now.altered().keySet().stream())
+        .filter(name -> SystemSettingRules.isSessionDefault(name) && !ofConnection.contains(name))
+        .forEach(name -> {
+          initial.put(name, valueIn(now.altered(), name));
+          if (!assigned.contains(name)) {
+            changing().put(name, valueIn(initial, name));
+          }
+        });
+    applied = now;
+  }
+
+  private void markAssigned(String name, boolean is) {
+    String plain = name.toLowerCase(Locale.ROOT);
+    if (assigned.contains(plain) != is && SystemSettingRules.isSessionDefault(plain)) {
+      Set<String> changed = new HashSet<>(assigned);
+      var _ = is ? changed.add(plain) : changed.remove(plain);
+      assigned = Set.copyOf(changed);
+    }
+  }
+
+  /// Returns `pg_settings.source`; null if the values tell it.
+  private @Nullable String source(String name) {
+    if (assigned.contains(name)) {
+      return "session";
+    }
+    if (applied.altered().containsKey(name) && !beforeLocal.containsKey(name)) {
+      return ofConnection.contains(name) ? "client" : "configuration file";
+    }
+    return applied.ofRouter().containsKey(name) ? "default" : null;
   }
 
   /// Defines `max_connections`, the router's limit for the session's protocol. Called before the
@@ -129,6 +190,9 @@ public final class Settings {
   }
 
   public @Nullable String find(String name) {
+    if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
+      return applied.ofRouter().get(name.toLowerCase(Locale.ROOT));
+    }
     String value = Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
     return value == null ? SettingValues.defaultOf(name) : value;
   }
@@ -215,7 +279,10 @@ public final class Settings {
     all()
         .forEach((name, value) -> {
           boolean fixed = SettingValues.isFixed(name);
-          list.add(new SessionServices.Setting(name, value, valueIn(initial, name), fixed));
+          String reset = applied.ofRouter().getOrDefault(name, valueIn(initial, name));
+          list.add(
+              new SessionServices.Setting(
+                  name, value, reset, fixed, source(name.toLowerCase(Locale.ROOT))));
         });
     return list;
   }
@@ -230,13 +297,18 @@ public final class Settings {
     return all;
   }
 
-  private static SqlError unknown(String name) {
+  static SqlError unknown(String name) {
     return new SqlError(
         SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"%s\"".formatted(name));
   }
 
   /// Sets a setting for the session.
   public void set(String name, String text) {
+    assign(name, text);
+    markAssigned(name, true);
+  }
+
+  private void assign(String name, String text) {
     if (find(name) == null) {
       if (name.contains(".")) {
         put(name, text);
@@ -255,7 +327,7 @@ public final class Settings {
   /// Sets a setting until the transaction ends.
   public void setLocal(String name, String text) {
     String before = beforeLocal.getOrDefault(name, valueIn(values, name));
-    set(name, text);
+    assign(name, text);
     beforeLocal.put(name, before);
   }
 
@@ -285,10 +357,12 @@ public final class Settings {
   public <R> R undoneAfter(Supplier<R> work) {
     Map<String, String> outer = Map.copyOf(values);
     Map<String, String> outerLocal = Map.copyOf(beforeLocal);
+    Set<String> outerAssigned = assigned;
     try {
       return work.get();
     } finally {
       restore(outer, outerLocal);
+      assigned = outerAssigned;
     }
   }
 
@@ -301,6 +375,7 @@ public final class Settings {
   /// Sets a setting back to what the session began with.
   public void reset(String name) {
     put(name, initial(name));
+    markAssigned(name, false);
   }
 
   /// Returns what the session began with.
@@ -313,6 +388,7 @@ public final class Settings {
 
   /// As in PostgreSQL the role stays.
   public void resetAll() {
+    assigned = Set.of();
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
     changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
   }
@@ -322,6 +398,7 @@ public final class Settings {
   /// @param change is asked before its mode is changed, and may refuse by an {@link SqlError}
   public void begin(TransactionMode first, Consumer<TransactionMode> change) {
     mode = first;
+    assignedBeforeTransaction = assigned;
     changeMode = change;
     beforeTransaction = null;
     beforeLocal.clear();
@@ -356,7 +433,7 @@ public final class Settings {
 
   public void savepoint(String name) {
     saved = saved == null ? Map.copyOf(values) : saved;
-    savepoints.add(name, new Savepoint(saved, Map.copyOf(beforeLocal), mode()));
+    savepoints.add(name, new Savepoint(saved, Map.copyOf(beforeLocal), mode(), assigned));
   }
 
   /// Undoes what was set since a savepoint that there is.
@@ -364,6 +441,7 @@ public final class Settings {
     Savepoint then = savepoints.backTo(name);
     restore(then.values(), then.beforeLocal());
     mode = then.mode();
+    assigned = then.assigned();
   }
 
   /// Forgets a savepoint that there is, and all later ones. `READ ONLY` since then ends with it.
@@ -376,6 +454,7 @@ public final class Settings {
   public void end(boolean committed) {
     if (!committed && beforeTransaction != null) {
       values = beforeTransaction;
+      assigned = assignedBeforeTransaction;
       allTold = false;
       parsed = null;
     } else if (!beforeLocal.isEmpty()) {

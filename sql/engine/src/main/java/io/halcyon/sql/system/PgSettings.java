@@ -34,7 +34,10 @@ final class PgSettings {
             .set("name", setting.name())
             .set("setting", value)
             .set("short_desc", SettingDescriptions.of(setting.name()))
-            .set("source", value.equals(setting.initial()) ? origin : "session")
+            .set(
+                "source",
+                Objects.requireNonNullElse(
+                    setting.source(), value.equals(setting.initial()) ? origin : "session"))
             .set("boot_val", builtIn)
             .set("reset_val", setting.initial())
             .set("pending_restart", false);

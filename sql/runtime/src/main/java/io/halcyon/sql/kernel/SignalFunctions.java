@@ -10,13 +10,14 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 
-/// What finds out which sessions are in the way, and gets rid of them.
+/// The functions that find blocking sessions, and signal sessions and routers.
 final class SignalFunctions {
   private static final long LOOK_MILLIS = 50;
 
   private SignalFunctions() {}
 
   static void define(KernelTable table) {
+    table.any("pg_reload_conf", (_, session) -> session.services().reloadSettings());
     table.any(
         "pg_cancel_backend",
         (a, session) -> signal((Integer) requireNonNull(a[0]), Sessions.Signal.CANCEL, session));

@@ -27,6 +27,13 @@ public sealed interface SessionStatement extends Statement {
   /// @param name null for all
   record Reset(Position at, @Nullable String name) implements SessionStatement {}
 
+  /// `ALTER SYSTEM`.
+  ///
+  /// @param name null for `RESET ALL`
+  /// @param values empty for `RESET` and `DEFAULT`
+  record AlterSystem(Position at, @Nullable String name, List<Option.Value> values)
+      implements SessionStatement {}
+
   /// `SHOW`.
   ///
   /// @param name null for all

@@ -40,7 +40,7 @@ final class AlterParser {
       return new RoleParser(grammar).alter(at);
     }
     if (cursor.at("system")) {
-      return new RefusedParser(grammar).alterSystem(at, start);
+      return new SettingParser(grammar).alterSystem(at);
     }
     @Nullable ObjectKind kind = references.kind();
     if (kind == null) {

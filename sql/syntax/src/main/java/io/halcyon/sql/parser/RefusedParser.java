@@ -37,17 +37,6 @@ final class RefusedParser {
     return new RefusedStatement(at, command, text.toString());
   }
 
-  Statement alterSystem(Position at, int start) {
-    cursor.expect("system");
-    if (cursor.accept("reset")) {
-      new SettingParser(grammar).resetRest();
-    } else {
-      cursor.expect("set");
-      new SettingParser(grammar).genericRest();
-    }
-    return refused(at, start, "ALTER SYSTEM");
-  }
-
   /// Reads `ALTER TABLE ALL IN TABLESPACE …`.
   Statement moveAll(Position at, ObjectKind kind, int start) {
     cursor.expect("all", "in");

@@ -91,9 +91,14 @@ final class SettingParser {
     return setting(at, Scope.DEFAULT);
   }
 
-  /// Reads `name TO value` only, as `ALTER SYSTEM` has it.
-  void genericRest() {
-    var _ = generic(cursor.position(), Scope.DEFAULT);
+  /// Reads `ALTER SYSTEM` from its second word on.
+  Statement alterSystem(Position at) {
+    cursor.expect("system");
+    if (cursor.accept("reset")) {
+      return new SessionStatement.AlterSystem(at, cursor.accept("all") ? null : name(), List.of());
+    }
+    cursor.expect("set");
+    return new SessionStatement.AlterSystem(at, name(), assignedValues());
   }
 
   private SessionStatement setting(Position at, Scope scope) {
@@ -204,25 +209,21 @@ final class SettingParser {
       cursor.expect("current");
       return new SessionStatement.SetFromCurrent(at, scope, name);
     }
+    return new Set(at, scope, name, assignedValues());
+  }
+
+  /// Returns no values for `DEFAULT`.
+  private List<Option.Value> assignedValues() {
     if (!cursor.accept("to")) {
       cursor.expect("=");
     }
-    return cursor.accept("default")
-        ? new Set(at, scope, name, List.of())
-        : new Set(at, scope, name, names.list(options::settingValue));
+    return cursor.accept("default") ? List.of() : names.list(options::settingValue);
   }
 
   SessionStatement reset() {
     Position at = cursor.position();
     cursor.expect("reset");
     return new SessionStatement.Reset(at, settingName());
-  }
-
-  /// Reads what may follow `ALTER SYSTEM RESET`.
-  void resetRest() {
-    if (!cursor.accept("all")) {
-      var _ = name();
-    }
   }
 
   Statement show() {

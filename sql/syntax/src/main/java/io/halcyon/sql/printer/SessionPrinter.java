@@ -41,6 +41,12 @@ final class SessionPrinter {
         out.raw("RESET ");
         settingOrAll(reset.name());
       }
+      case SessionStatement.AlterSystem alter -> {
+        out.raw(alter.values().isEmpty() ? "ALTER SYSTEM RESET " : "ALTER SYSTEM SET ");
+        settingOrAll(alter.name());
+        out.when(!alter.values().isEmpty(), " TO ");
+        options.values(alter.values());
+      }
       case SessionStatement.Show show -> {
         out.raw("SHOW ");
         settingOrAll(show.name());

@@ -1,0 +1,175 @@
+package io.halcyon.router.siblings;
+
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.SetSystemSettingRequest;
+import io.halcyon.router.activity.StatementLog;
+import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.settings.SystemSettingRules;
+import io.halcyon.sql.settings.SystemSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the settings of `ALTER SYSTEM` at this router. They are part of the cluster state, which
+/// every router follows and has before it serves. Thread-safe.
+public final class SharedSettings implements SystemSettings {
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(15);
+  private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+  private static final RouterQuestion APPLIED =
+      RouterQuestion.newBuilder()
+          .setGetAppliedSettings(RouterQuestion.GetAppliedSettings.getDefaultInstance())
+          .build();
+
+  private final ClusterView view;
+  private final ClusterAdmin admin;
+  private final Siblings others;
+  private final StatementLog statements;
+  private final PhysicalClock clock;
+  private final Supplier<String> address;
+
+  private volatile Values values = Values.NONE;
+  private volatile long version = -1;
+
+  /// @param address `host:port` of this router
+  public SharedSettings(
+      ClusterView view,
+      ClusterAdmin admin,
+      Siblings others,
+      StatementLog statements,
+      PhysicalClock clock,
+      Supplier<String> address) {
+    this.view = view;
+    this.admin = admin;
+    this.others = others;
+    this.statements = statements;
+    this.clock = clock;
+    this.address = address;
+  }
+
+  /// Every request of a session asks, so a change applies before the next statement.
+  @Override
+  public Values current() {
+    ClusterState state = view.current().state();
+    if (state.getVersion() > version) {
+      apply(state);
+    }
+    return values;
+  }
+
+  private synchronized void apply(ClusterState state) {
+    if (state.getVersion() <= version) {
+      return;
+    }
+    Map<String, String> altered = new HashMap<>();
+    state
+        .getSettingsMap()
+        .forEach((key, value) -> {
+          if (key.startsWith(ClusterSettings.SQL_PREFIX)) {
+            altered.put(key.substring(ClusterSettings.SQL_PREFIX.length()), value);
+          }
+        });
+    String slow = altered.getOrDefault(SystemSettingRules.SLOW_STATEMENT, "");
+    statements.slowMillis(slow.matches("-?[0-9]{1,10}") ? Long.valueOf(slow) : null);
+    Values next =
+        new Values(
+            Map.copyOf(altered),
+            Map.of(SystemSettingRules.SLOW_STATEMENT, Long.toString(statements.slowMillis())));
+    // Sessions compare them for each request, which is quickest for the same object.
+    if (!next.equals(values)) {
+      values = next;
+    }
+    version = state.getVersion();
+  }
+
+  RouterAnswer.AppliedSettings applied() {
+    apply(view.current().state());
+    return RouterAnswer.AppliedSettings.newBuilder()
+        .setRouter(address.get())
+        .setStateVersion(version)
+        .build();
+  }
+
+  private boolean available() {
+    return Levels.of(view.current().state()) >= Levels.PLACEMENT;
+  }
+
+  @Override
+  public void alter(@Nullable String name, @Nullable String value) {
+    if (!available()) {
+      throw CatalogLevel.tooLow();
+    }
+    SetSystemSettingRequest.Builder request =
+        SetSystemSettingRequest.newBuilder().setName(name == null ? "" : name);
+    if (value != null) {
+      request.setValue(value);
+    }
+    long stored;
+    try {
+      stored = admin.setSystemSetting(request.build(), STORE_TIMEOUT).getStateVersion();
+    } catch (HalcyonException e) {
+      throw error(e.failure());
+    }
+    long deadline = clock.monotonicNanos() + APPLY_TIMEOUT.toNanos();
+    while (view.current().version() < stored && clock.monotonicNanos() - deadline < 0) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+
+  private static SqlError error(Failure failure) {
+    return failure instanceof Failure.Invalid
+        ? new SqlError(SqlState.INVALID_PARAMETER_VALUE, failure.message())
+        : new SqlError(
+                failure.safeToRetry()
+                    ? SqlState.CANNOT_CONNECT_NOW
+                    : SqlState.STATEMENT_COMPLETION_UNKNOWN,
+                "ALTER SYSTEM was not confirmed: " + failure.message())
+            .withHint("Run the statement again.");
+  }
+
+  @Override
+  public List<String> awaitRouters() {
+    if (!available()) {
+      return List.of();
+    }
+    long deadline = clock.monotonicNanos() + APPLY_TIMEOUT.toNanos();
+    Siblings routers =
+        others.after(_ -> RouterAnswer.newBuilder().setAppliedSettings(applied()).build());
+    Siblings.Answers answers = routers.ask(APPLIED, _ -> false);
+    // The router that has run ALTER SYSTEM has waited for its result.
+    long newest =
+        answers.answers().stream()
+            .mapToLong(answer -> answer.getAppliedSettings().getStateVersion())
+            .max()
+            .orElseThrow();
+    while (!behind(answers, newest).isEmpty() && clock.monotonicNanos() - deadline < 0) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+      answers = routers.ask(APPLIED, _ -> false);
+    }
+    return Stream.concat(behind(answers, newest).stream(), answers.silent().stream()).toList();
+  }
+
+  private static List<String> behind(Siblings.Answers answers, long version) {
+    return answers.answers().stream()
+        .map(RouterAnswer::getAppliedSettings)
+        .filter(each -> each.getStateVersion() < version)
+        .map(each -> "router " + each.getRouter())
+        .toList();
+  }
+}

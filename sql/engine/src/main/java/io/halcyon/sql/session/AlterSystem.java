@@ -1,0 +1,44 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.Audit;
+import io.halcyon.sql.settings.SettingText;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.settings.SystemSettingRules;
+import java.util.Locale;
+
+/// Runs `ALTER SYSTEM`. Stateless.
+final class AlterSystem {
+  private AlterSystem() {}
+
+  static void run(SessionStatement.AlterSystem statement, SqlSession session, boolean inBlock) {
+    if (inBlock || session.state() != SqlSession.State.IDLE) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
+    }
+    Settings settings = session.settings();
+    String user = settings.parsed().acting().described();
+    String did = statement.values().isEmpty() ? "ALTER SYSTEM RESET" : "ALTER SYSTEM SET";
+    String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
+    String value = null;
+    try {
+      if (!session.consult(context -> context.services().superuser())) {
+        throw new SqlError(
+            SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
+      }
+      if (name != null && statement.values().isEmpty()) {
+        SystemSettingRules.requireAlterable(name);
+      } else if (name != null) {
+        value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
+      }
+      settings.system().alter(name, value);
+    } catch (SqlError e) {
+      Audit.alteredSystem(user, did, name, value, e.sqlState());
+      throw e;
+    }
+    Audit.alteredSystem(user, did, name, value, SqlState.SUCCESSFUL_COMPLETION);
+    settings.refresh();
+  }
+}

@@ -1,0 +1,74 @@
+package io.halcyon.sql.settings;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.privilege.ReplicationRole;
+import java.util.Objects;
+import java.util.Set;
+
+/// Which settings `ALTER SYSTEM` changes, and to which values. Names are in lower case. Stateless.
+public final class SystemSettingRules {
+  /// The slow-statement threshold, in milliseconds.
+  public static final String SLOW_STATEMENT = "log_min_duration_statement";
+
+  /// A default for these would change who sessions are, or silently break clients and constraints.
+  private static final Set<String> OF_ONE_SESSION =
+      Set.of("role", "session_authorization", "client_encoding", ReplicationRole.SETTING);
+
+  private SystemSettingRules() {}
+
+  /// Returns whether a setting is one of routers rather than of sessions.
+  public static boolean isOfRouter(String name) {
+    return name.equalsIgnoreCase(SLOW_STATEMENT);
+  }
+
+  static boolean isSessionDefault(String name) {
+    return SettingValues.defaults().containsKey(name)
+        && !SettingValues.isFixed(name)
+        && !Modes.isProperty(name)
+        && !OF_ONE_SESSION.contains(name);
+  }
+
+  /// Returns a value as it is stored.
+  ///
+  /// @throws SqlError 22023 if it is invalid; else as {@link #requireAlterable}
+  public static String checked(String name, String text) {
+    requireAlterable(name);
+    return SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
+  }
+
+  /// @throws SqlError 42704 if there is no such setting, 55P02 if it cannot change at run time,
+  ///   0A000 if it would have no effect
+  public static void requireAlterable(String name) {
+    if (isOfRouter(name) || isSessionDefault(name)) {
+      return;
+    }
+    if (name.equals(Settings.MAX_CONNECTIONS)) {
+      throw needsRestart(name)
+          .withHint("Restart the routers with router.postgres.connections-max.");
+    }
+    if (name.startsWith("router.") || name.startsWith("node.")) {
+      throw needsRestart(name)
+          .withHint(
+              name.matches("router.console.slow.statement")
+                  ? "Set " + SLOW_STATEMENT + " instead."
+                  : "Servers read their configuration from flags, the environment or a file at startup.");
+    }
+    if (SettingValues.defaultOf(name) == null) {
+      throw Settings.unknown(name);
+    }
+    throw SettingValues.isIgnored(name)
+        ? new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "parameter \"%s\" has no effect here, so it is not stored".formatted(name))
+        : new SqlError(
+            SqlState.CANT_CHANGE_RUNTIME_PARAM,
+            "parameter \"%s\" cannot be changed by ALTER SYSTEM".formatted(name));
+  }
+
+  private static SqlError needsRestart(String name) {
+    return new SqlError(
+        SqlState.CANT_CHANGE_RUNTIME_PARAM,
+        "parameter \"%s\" cannot be changed without restarting the server".formatted(name));
+  }
+}
