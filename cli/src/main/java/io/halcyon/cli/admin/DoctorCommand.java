@@ -43,6 +43,7 @@ public final class DoctorCommand implements Callable<Integer> {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       try (var client = options.connectAsClient()) {
+        findings.addAll(BlockedSessions.of(client));
         findings.addAll(IndexFindings.of(client));
       }
     }

@@ -9,7 +9,7 @@ public final class SettingDescriptions {
   private SettingDescriptions() {}
 
   public static String of(String name) {
-    if (SettingValues.isIgnored(name)) {
+    if (SettingValues.isIgnored(name) && !SystemSettingRules.isOfRouter(name)) {
       return "Has no effect.";
     }
     return switch (name.toLowerCase(Locale.ROOT)) {
@@ -44,6 +44,7 @@ public final class SettingDescriptions {
       case "max_prepared_transactions" -> "Always 0: PREPARE TRANSACTION is not supported.";
       case "password_encryption" -> "How passwords are hashed.";
       case "pg_trgm.similarity_threshold" -> "Least similarity at which the % operator is true.";
+      case SystemSettingRules.SLOW_STATEMENT -> "Routers log statements that run this long.";
       case "role" -> "Role whose privileges apply.";
       case "row_security" -> "If off, a statement that policies would filter fails.";
       case "search_path" -> "Schemas in which unqualified names are looked up.";
