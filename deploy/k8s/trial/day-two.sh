@@ -5,11 +5,15 @@
 #   deploy/docker/prepare-debian.sh && deploy/k8s/trial/kubernetes.sh up && deploy/k8s/trial/day-two.sh; deploy/k8s/trial/kubernetes.sh down
 #
 # Needs helm, psql, curl and SeaweedFS's weed (as the object store), too. Steps: see the last lines.
+# To begin with an upgrade, set TRIAL_PREVIOUS to a checkout of the previous release, after running this in it:
+#
+#   IMAGE=halcyon:previous deploy/docker/prepare-debian.sh
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 kubernetes=deploy/k8s/trial/kubernetes.sh
 work=${TRIAL_WORK:-${TMPDIR:-/tmp}/halcyon-kubernetes}
 service=shop-halcyon.data.svc.cluster.local
+previous=${TRIAL_PREVIOUS:-}
 started=()
 
 k() { $kubernetes run kubectl -n data "$@"; }
@@ -21,6 +25,7 @@ rolled_out() { k rollout status --timeout 10m statefulset/shop-halcyon-node depl
 metric() { $kubernetes run curl -sf "http://$service:7480/metrics" | sed -n "s/^$1 //p"; }
 whole() { [ "$(metric halcyon_router_shards_underreplicated)" = 0.0 ]; }
 lacking() { [ "$(metric halcyon_router_shards_underreplicated)" != 0.0 ]; }
+two_routers() { [ "$(k get pod -l app.kubernetes.io/component=router -o name | wc -l)" = 2 ]; }
 settled() { whole && halcyon admin cluster -o json | grep -qE '"node":"'"$1"'"[^}]*"replicas":[4-9]'; }
 
 await() {
@@ -43,8 +48,8 @@ job() {
   k logs "$(cat "$work/job")"
 }
 
-helm_install() {
-  $kubernetes run helm -n data install shop deploy/k8s/halcyon --set image.tag=latest,cluster.shards=6 "$@"
+helm_install() { # checkout options...
+  $kubernetes run helm -n data install shop "$1/deploy/k8s/halcyon" --timeout 10m --set cluster.shards=6 "${@:2}"
   rolled_out
   local file
   for file in ca.crt tls.crt tls.key; do
@@ -53,14 +58,44 @@ helm_install() {
 }
 
 install() {
-  $kubernetes load halcyon
+  local tag=latest
+  $kubernetes load halcyon:latest
+  [ -z "$previous" ] || { tag=previous && $kubernetes load halcyon:previous; }
   k create namespace data
   k label namespace data pod-security.kubernetes.io/enforce=restricted
   k create secret generic shop-users --from-literal=halcyon=secret
-  # All machines share this host's cores, and the second compiler of each new pod would take them.
-  helm_install --set users.secret=shop-users --set javaOptions=-XX:TieredStopAtLevel=1
+  helm_install "${previous:-.}" --set image.tag=$tag,users.secret=shop-users,node.labels.region=west
   $kubernetes run helm -n data test shop
   sql "CREATE TABLE orders AS SELECT i AS id, md5(i::text) AS item FROM generate_series(1, 20000) i"
+  sql "CREATE TABLE entries (id bigserial PRIMARY KEY, amount int); CREATE INDEX ON entries (amount)"
+}
+
+# Runs a command beside cross-shard SQL transactions, none of which may fail or get lost.
+with_transactions() {
+  local rows command
+  rows=$(sql "SELECT count(*) FROM entries")
+  "$@" &
+  command=$!
+  started+=("$command")
+  while kill -0 $command 2>/dev/null; do
+    sql "BEGIN; INSERT INTO entries (amount) VALUES (1), (2); INSERT INTO entries (amount) VALUES (-3); COMMIT"
+    rows=$((rows + 3))
+    sleep 1
+  done
+  wait $command
+  [ "$(sql "SELECT count(*), sum(amount) FROM entries")" = "$rows|0" ]
+}
+
+new_release() {
+  with_transactions upgrade --set image.tag=latest
+  with_transactions rolled_out
+}
+
+finalize() {
+  await two_routers
+  with_transactions halcyon admin upgrade finalize
+  with_transactions sleep 15
+  halcyon admin upgrade status
 }
 
 backup() {
@@ -138,12 +173,12 @@ restore() {
   $kubernetes run helm -n data get values shop -o yaml >"$work/values.yaml"
   $kubernetes run helm -n data uninstall shop --wait
   k delete pvc --all
-  helm_install -f "$work/values.yaml"
+  helm_install . -f "$work/values.yaml"
   job restore
 }
 
 client() {
-  HALCYON_JAVA_OPTS=-XX:TieredStopAtLevel=1 background client.log ./halcyon bench kv --router $service:7400 \
+  HALCYON_JAVA_OPTS=-XX:TieredStopAtLevel=1 background client.log "${previous:-.}/halcyon" bench kv --router $service:7400 \
     --tls-ca "$work/ca.crt" --tls-cert "$work/tls.crt" --tls-key "$work/tls.key" --keys 2000 --rate 50 --clients 3000 --duration 7200
   await grep -q ' ops p50' "$work/client.log"
 }
@@ -170,5 +205,5 @@ step() {
 
 exec 3>>"$work/day-two.log"
 trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; kill "${started[@]}" 2>/dev/null || true' EXIT
-[ $# -gt 0 ] || set -- install backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume scale_in restart_all restore
+[ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume scale_in restart_all restore
 for each in "$@"; do step "$each"; done
