@@ -44,13 +44,18 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
 {{- end -}}
 
+{{/* What the gRPC addresses of this release's nodes end with, and those of no other release. */}}
+{{- define "halcyon.nodeSuffix" -}}
+.{{ include "halcyon.fullname" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7410
+{{- end -}}
+
 {{/* gRPC addresses of all nodes, by the names that a StatefulSet's pods keep. A new cluster begins when all of
      them are there: with fewer, two nodes could each be the first of those that answer. */}}
 {{- define "halcyon.nodes" -}}
 {{- $full := include "halcyon.fullname" . -}}
 {{- $addresses := list -}}
 {{- range $i := until (int .Values.node.count) -}}
-{{- $addresses = append $addresses (printf "%s-node-%d.%s-nodes.%s.svc.%s:7410" $full $i $full $.Release.Namespace $.Values.clusterDomain) -}}
+{{- $addresses = append $addresses (printf "%s-node-%d%s" $full $i (include "halcyon.nodeSuffix" $)) -}}
 {{- end -}}
 {{- join "," $addresses -}}
 {{- end -}}

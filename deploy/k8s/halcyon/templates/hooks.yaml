@@ -12,7 +12,7 @@
 {{- if .Values.node.scaleIn.enabled }}
 ---
 # Empties the nodes that a lower node.count takes away. If it fails, Helm changes nothing.
-{{- $args := list "admin" "node" "shrink" (printf "--keep=%s" (include "halcyon.nodes" .)) (printf "--wait=%s" .Values.node.scaleIn.wait) }}
+{{- $args := list "admin" "node" "shrink" (printf "--keep=%s" (include "halcyon.nodes" .)) (printf "--among=%s" (include "halcyon.nodeSuffix" .)) (printf "--wait=%s" .Values.node.scaleIn.wait) }}
 {{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" $when "retries" 1 "args" $args) }}
 {{- end }}
 {{- if .Values.users.secret }}

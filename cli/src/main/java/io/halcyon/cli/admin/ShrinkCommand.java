@@ -42,8 +42,27 @@ final class ShrinkCommand implements Callable<Integer> {
       description = "The nodes to keep, as in the RPC column of `halcyon admin cluster`.")
   private List<String> keep = new ArrayList<>();
 
+  @Option(
+      names = "--among",
+      paramLabel = "SUFFIX",
+      description = "Considers only nodes whose address ends so, for instance .east.example:7410.")
+  private String among = "";
+
   ShrinkCommand(Terminal terminal) {
     this.terminal = terminal;
+  }
+
+  static Set<Long> leaving(ClusterState state, String among, List<String> keep) {
+    List<NodeRecord> considered =
+        state.getNodesList().stream().filter(node -> node.getRpcAddress().endsWith(among)).toList();
+    if (considered.isEmpty()) {
+      throw new HalcyonException(
+          new Failure.Invalid("--among: no node has an address that ends with " + among));
+    }
+    return considered.stream()
+        .filter(node -> !keep.contains(node.getRpcAddress()))
+        .map(NodeRecord::getId)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Override
@@ -54,11 +73,7 @@ final class ShrinkCommand implements Callable<Integer> {
         throw new HalcyonException(
             new Failure.Unavailable("the router has not received the cluster state yet"));
       }
-      Set<Long> leaving =
-          state.getNodesList().stream()
-              .filter(node -> !keep.contains(node.getRpcAddress()))
-              .map(NodeRecord::getId)
-              .collect(Collectors.toCollection(TreeSet::new));
+      Set<Long> leaving = leaving(state, among, keep);
       List<String> names = leaving.stream().map(id -> "n" + id).toList();
       Placement.refusal(state, leaving)
           .ifPresent(why -> {
