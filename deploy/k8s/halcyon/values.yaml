@@ -18,8 +18,10 @@ logFormat: json
 # selects the garbage collector.
 javaOptions: ""
 
-# What a new cluster begins with. Changing these later changes nothing.
 cluster:
+  # Addresses (HOST:7410) of nodes of other releases. This release then joins their cluster and never creates one.
+  join: []
+  # What a new cluster begins with. Changing these two later changes nothing.
   # 0: as few as the nodes need. Shards split automatically, and never merge below a number given here.
   shards: 0
   replication: 3
@@ -101,6 +103,8 @@ tls:
   # More names for the routers' certificate, for instance those of a load balancer.
   extraDnsNames: []
   extraIpAddresses: []
+  # A Secret with ca.crt and ca.key that signs the certificates, for instance the CA of the release to join.
+  caSecret: ""
   # Secrets with ca.crt, tls.crt and tls.key, as cert-manager writes them; give both or none. Common names: node, router.
   nodeSecret: ""
   routerSecret: ""
@@ -117,6 +121,8 @@ users:
 networkPolicy:
   enabled: true
   clientsFrom: []
+  # The nodes and routers of the cluster's other releases.
+  peersFrom: []
   # Empty, with metrics.serviceMonitor.enabled: the Prometheus operator's pods in any namespace.
   metricsFrom: []
 

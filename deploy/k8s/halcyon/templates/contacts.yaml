@@ -6,5 +6,6 @@ metadata:
   labels:
     {{- include "halcyon.labels" . | nindent 4 }}
 data:
-  nodes: {{ include "halcyon.nodes" . }}
-  count: {{ .Values.node.count | quote }}
+  nodes: {{ prepend (default list .Values.cluster.join) (include "halcyon.nodes" .) | join "," }}
+  {{- /* With 0 the nodes never bootstrap a cluster of their own. */}}
+  count: {{ ternary .Values.node.count 0 (empty .Values.cluster.join) | quote }}

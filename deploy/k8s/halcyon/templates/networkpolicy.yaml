@@ -26,6 +26,9 @@ spec:
             matchLabels:
               {{- include "halcyon.selector" . | nindent 14 }}
               app.kubernetes.io/component: node
+        {{- with .Values.networkPolicy.peersFrom }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       ports:
         - {port: 7410, protocol: TCP}
         - {port: 7411, protocol: TCP}

@@ -1,5 +1,5 @@
 {{- $full := include "halcyon.fullname" . -}}
-{{- if lt (int .Values.node.count) (int .Values.cluster.replication) -}}
+{{- if and (not .Values.cluster.join) (lt (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- fail (printf "node.count (%d) is less than cluster.replication (%d): a shard needs a node for each of its replicas" (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- end -}}
 apiVersion: apps/v1

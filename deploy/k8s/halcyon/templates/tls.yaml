@@ -1,6 +1,9 @@
 {{- if and .Values.tls.issuer.name .Values.tls.nodeSecret -}}
 {{- fail "give tls.issuer.name or secrets of your own, not both" -}}
 {{- end -}}
+{{- if and .Values.tls.caSecret (or .Values.tls.issuer.name .Values.tls.nodeSecret) -}}
+{{- fail "give only one of tls.caSecret, tls.issuer.name and secrets of your own" -}}
+{{- end -}}
 {{- if and .Values.tls.enabled (ne (empty .Values.tls.nodeSecret) (empty .Values.tls.routerSecret)) -}}
 {{- fail "tls.nodeSecret and tls.routerSecret must be given together: both rest on one authority" -}}
 {{- end -}}
@@ -40,10 +43,11 @@ spec:
 {{- $extra := concat (default list .Values.tls.extraDnsNames) (default list .Values.tls.extraIpAddresses) | sortAlpha | join "," -}}
 {{- $secrets := dict -}}
 {{- $issuedFor := "" -}}
+{{- $caSecret := default (printf "%s-ca" $full) .Values.tls.caSecret -}}
 {{- /* Only a real API server reports kinds; without one there is nothing to look up. */ -}}
 {{- if or .Release.IsUpgrade (.Capabilities.APIVersions.Has "v1/Secret") -}}
 {{- range $name := list "ca" "node-tls" "router-tls" -}}
-{{- with lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $full $name) -}}
+{{- with lookup "v1" "Secret" $.Release.Namespace (ternary $caSecret (printf "%s-%s" $full $name) (eq $name "ca")) -}}
 {{- $_ := set $secrets $name (default dict .data) -}}
 {{- if eq $name "router-tls" -}}
 {{- $issuedFor = dig "metadata" "annotations" "halcyon.io/extra-names" "" . -}}
@@ -52,6 +56,11 @@ spec:
 {{- end -}}
 {{- end -}}
 {{- if not $secrets -}}
+{{- if .Values.tls.caSecret -}}
+{{- fail (printf "tls.caSecret: Helm finds no secret %s in the namespace %s" $caSecret .Release.Namespace) -}}
+{{- else if .Values.cluster.join -}}
+{{- fail "cluster.join needs the CA of the cluster to join: set tls.caSecret, tls.issuer.name, or tls.nodeSecret and tls.routerSecret" -}}
+{{- end -}}
 {{- $new := genCA "Halcyon CA" 3650 -}}
 {{- $_ := set $secrets "ca" (dict "ca.crt" (b64enc $new.Cert) "ca.key" (b64enc $new.Key)) -}}
 {{- end -}}
@@ -65,7 +74,7 @@ spec:
 {{- $signs = and $signs (contains (get $kept "ca.crt" | b64dec | trim) (get $other "ca.crt" | b64dec)) -}}
 {{- end -}}
 {{- if not $signs -}}
-{{- fail (printf "a %s certificate must be issued, but the secret %s-ca does not hold the CA that the kept secrets trust, with its key: put it back, or delete %s-ca, %s-node-tls and %s-router-tls to start with a new CA" $part $full $full $full $full) -}}
+{{- fail (printf "a %s certificate must be issued, but the secret %s does not hold the CA that the kept secrets trust, with its key: put it back, or delete %s-ca, %s-node-tls and %s-router-tls to start with a new CA" $part $caSecret $full $full $full) -}}
 {{- end -}}
 {{- $ca := buildCustomCert (get $kept "ca.crt") (get $kept "ca.key") -}}
 {{- $forRouter := eq $part "router" -}}
@@ -74,6 +83,7 @@ spec:
 {{- $trusted := dig $secret "ca.crt" (get $kept "ca.crt") $secrets -}}
 {{- $_ := set $secrets $secret (dict "ca.crt" $trusted "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key)) -}}
 {{- end -}}
+{{- if .Values.tls.caSecret -}}{{- $_ := unset $secrets "ca" -}}{{- end -}}
 {{- range $name, $data := $secrets }}
 ---
 apiVersion: v1

@@ -90,6 +90,22 @@ class ChartCertificatesTest {
   }
 
   @Test
+  void theCaOfAnotherReleaseSignsAndIsNotCopied() throws GeneralSecurityException {
+    Map<String, Secret> joined =
+        install(Map.of("west-ca", Objects.requireNonNull(FIRST.get(CA))), "caSecret: west-ca");
+    assertThat(joined).containsOnlyKeys(NODE, ROUTER);
+    certificate(joined, NODE, "tls.crt").verify(certificate(FIRST, CA, "ca.crt").getPublicKey());
+  }
+
+  @Test
+  void aJoiningReleaseNeverCreatesACa() {
+    assertThatThrownBy(() -> install(Map.of(), "caSecret: west-ca"))
+        .hasMessageContaining("no secret west-ca in the namespace data");
+    assertThatThrownBy(() -> Chart.renderFile("1.33.0", "cluster: {join: ['west:7410']}"))
+        .hasMessageContaining("needs the CA of the cluster to join");
+  }
+
+  @Test
   void extraNamesReachCertManagerAndAreRefusedWithOwnSecrets() {
     assertThat(Chart.renderFile("1.33.0", "tls: {issuer: {name: own}, " + NAMES + "}"))
         .contains("- db.example.com", "- 192.0.2.7");

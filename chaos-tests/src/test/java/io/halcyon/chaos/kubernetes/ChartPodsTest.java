@@ -3,6 +3,7 @@ package io.halcyon.chaos.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -102,6 +103,26 @@ class ChartPodsTest {
         .contains("/tmp", "/tls", "/extra", "/logs");
     assertThat(merged.getVolumes()).map(Volume::getName).containsExactly("tmp", "tls", "extra");
     assertThat(merged.getVolumes().getFirst().getEmptyDir()).isNull();
+  }
+
+  @Test
+  void aJoiningReleaseNeverBootstrapsAndAdmitsItsPeers() {
+    String yaml =
+        render(
+            """
+            cluster: {join: ['west:7410']}
+            node: {count: 1}
+            networkPolicy: {peersFrom: [{ipBlock: {cidr: 192.0.2.0/24}}]}
+            """);
+    String suffix = ".shop-halcyon-nodes.data.svc.cluster.local:7410";
+
+    assertThat(Chart.named(yaml, ConfigMap.class, "shop-halcyon-contacts").getData())
+        .isEqualTo(Map.of("nodes", "shop-halcyon-node-0" + suffix + ",west:7410", "count", "0"));
+    assertThat(yaml).contains("--among=" + suffix);
+    var peers =
+        Chart.named(yaml, NetworkPolicy.class, "shop-halcyon-node").getSpec().getIngress().getFirst();
+    assertThat(peers.getFrom().getLast().getIpBlock().getCidr()).isEqualTo("192.0.2.0/24");
+    assertThat(peers.getPorts()).map(port -> port.getPort().getIntVal()).containsExactly(7410, 7411);
   }
 
   @Test
