@@ -65,6 +65,8 @@ router:
   memoryMiB: 1024
   # Disk space for statements over more rows than there is memory for.
   spillMiB: 8192
+  # The storage class of that space, for instance an encrypted one. Empty: the machine's disk.
+  spillClassName: ""
   cpu:
     request: "500m"
     limit: ""
@@ -150,6 +152,8 @@ backup:
     schedule: "0 6 * * 0"
     # For the restored data: three times the size of a full backup.
     room: 20Gi
+    # The storage class of that space. Empty: the machine's disk.
+    className: ""
     memoryMiB: 2048
     cpu:
       request: "500m"

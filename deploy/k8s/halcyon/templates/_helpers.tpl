@@ -136,6 +136,22 @@ readinessProbe:
 {{- end -}}
 {{- end -}}
 
+{{/* A volume that ends with its pod: of a storage class if `className` names one, else on the machine's disk. */}}
+{{- define "halcyon.tmpVolume" -}}
+- name: tmp
+  {{- if .className }}
+  ephemeral:
+    volumeClaimTemplate:
+      spec:
+        accessModes: [ReadWriteOnce]
+        storageClassName: {{ .className | quote }}
+        resources: {requests: {storage: {{ .size }}}}
+  {{- else }}
+  # A pod that uses more is evicted.
+  emptyDir: {sizeLimit: {{ .size }}}
+  {{- end }}
+{{- end -}}
+
 {{- define "halcyon.tlsVolume" -}}
 - name: tls
   secret:

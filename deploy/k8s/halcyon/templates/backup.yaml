@@ -40,7 +40,7 @@ metadata:
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .Values.backup.verify.schedule | quote }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" (list "backup" "try" "--newest" .Values.backup.place) "size" .Values.backup.verify "room" .Values.backup.verify.room) | nindent 2 }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" (list "backup" "try" "--newest" .Values.backup.place) "size" .Values.backup.verify "room" .Values.backup.verify.room "className" .Values.backup.verify.className) | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- define "halcyon.backupJob" -}}
@@ -105,8 +105,7 @@ spec:
         - {name: backups, mountPath: /backups}
         {{- end }}
   volumes:
-    - name: tmp
-      emptyDir: {sizeLimit: {{ .room }}}
+    {{- include "halcyon.tmpVolume" (dict "className" .className "size" .room) | nindent 4 }}
     {{- if .root.Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" .root "part" "router") | nindent 4 }}
     {{- end }}

@@ -85,9 +85,7 @@ spec:
         - {name: tls, mountPath: /tls, readOnly: true}
         {{- end }}
   volumes:
-    # A pod that uses more is evicted.
-    - name: tmp
-      emptyDir: {sizeLimit: {{ add .Values.router.spillMiB 256 }}Mi}
+    {{- include "halcyon.tmpVolume" (dict "className" .Values.router.spillClassName "size" (printf "%dMi" (add .Values.router.spillMiB 256))) | nindent 4 }}
     {{- if .Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" . "part" "router") | nindent 4 }}
     {{- end }}

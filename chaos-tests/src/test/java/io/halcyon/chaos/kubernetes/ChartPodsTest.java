@@ -125,6 +125,21 @@ class ChartPodsTest {
     assertThat(peers.getPorts()).map(port -> port.getPort().getIntVal()).containsExactly(7410, 7411);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"router", "backup-verify"})
+  void temporaryRowsGoToTheNamedStorageClass(String part) {
+    String yaml =
+        render(
+            BACKUP.replace("}", ", verify: {className: encrypted, room: 1280Mi}}")
+                + "router: {spillClassName: encrypted, spillMiB: 1024}");
+    Volume tmp = pod(yaml, part).getVolumes().getFirst();
+    var claim = tmp.getEphemeral().getVolumeClaimTemplate().getSpec();
+
+    assertThat(tmp.getEmptyDir()).isNull();
+    assertThat(claim.getStorageClassName()).isEqualTo("encrypted");
+    assertThat(claim.getResources().getRequests().get("storage")).hasToString("1280Mi");
+  }
+
   @Test
   void aProbeKeepsOneHandlerAndPortsAreAdded() {
     String values =
