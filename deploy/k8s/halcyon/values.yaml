@@ -52,7 +52,7 @@ node:
   scaleIn:
     enabled: true
     wait: 1h
-  # Beside host, zone and region, which are those of the pod's machine.
+  # For placement rules, for instance {region: eu}. Host, zone and region default to those of the pod's machine.
   labels: {}
   settings: {}
   # Merged over the pod template: anything that a pod has, for instance nodeSelector, tolerations or a sidecar.
@@ -75,6 +75,8 @@ router:
     minReplicas: 2
     maxReplicas: 10
     targetCPUUtilizationPercentage: 70
+  # The region and zone whose replicas serve stale reads. Default: those of node.labels, or of the pod's machine.
+  labels: {}
   settings: {}
   podTemplate: {}
 

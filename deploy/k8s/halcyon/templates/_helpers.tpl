@@ -34,6 +34,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- if not (or $copied .Values.topology.readNodeLabels (default dict .Values.node.labels).zone) }}true{{ end -}}
 {{- end -}}
 
+{{/* Kubernetes 1.35 and later gives pods these labels of their machine; before, they are empty. */}}
+{{- define "halcyon.topologyVariables" -}}
+- name: ZONE
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.topology.zoneKey }}']"}}
+- name: REGION
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
+{{- end -}}
+
 {{/* glibc keeps up to eight arenas for each core of the machine, and freed memory in all of them. */}}
 {{- define "halcyon.malloc" -}}
 - name: MALLOC_ARENA_MAX

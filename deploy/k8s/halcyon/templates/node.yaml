@@ -127,11 +127,7 @@ spec:
         {{- else }}
         - name: MACHINE
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-        # Kubernetes 1.35 and later gives pods these labels of their machine; before, they are empty.
-        - name: ZONE
-          valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.topology.zoneKey }}']"}}
-        - name: REGION
-          valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
+        {{- include "halcyon.topologyVariables" . | nindent 8 }}
         {{- end }}
         - name: HALCYON_JAVA_OPTS
           value: {{ list (include "halcyon.java" .Values.node.memoryMiB) .Values.javaOptions | compact | join " " | quote }}

@@ -56,6 +56,10 @@ spec:
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS
           valueFrom: {configMapKeyRef: {name: {{ $full }}-contacts, key: nodes}}
+        {{- include "halcyon.topologyVariables" . | nindent 8 }}
+        {{- $labels := merge (dict) (default dict .Values.router.labels) (default dict .Values.node.labels) (dict "zone" "$(ZONE)" "region" "$(REGION)") }}
+        - name: HALCYON_ROUTER_LABELS
+          value: region={{ $labels.region }},zone={{ $labels.zone }}
         - name: HALCYON_ROUTER_SQL_SPILL_BYTES_MAX
           value: {{ mul .Values.router.spillMiB 1048576 | quote }}
         {{- include "halcyon.tlsSettings" (dict "root" . "part" "router") | nindent 8 }}

@@ -141,6 +141,17 @@ class ChartPodsTest {
   }
 
   @Test
+  void nodesAndRoutersGetTheirLabels() {
+    String yaml = render("node: {labels: {region: eu, disk: ssd}}\nrouter: {labels: {zone: eu-1}}");
+    Container node = pod(yaml, "node").getContainers().getFirst();
+    Container router = pod(yaml, "router").getContainers().getFirst();
+
+    assertThat(ChartTest.environment(node, "HALCYON_NODE_LABELS"))
+        .isEqualTo("host=$(MACHINE),disk=ssd,region=eu,zone=$(ZONE)");
+    assertThat(ChartTest.environment(router, "HALCYON_ROUTER_LABELS")).isEqualTo("region=eu,zone=eu-1");
+  }
+
+  @Test
   void aProbeKeepsOneHandlerAndPortsAreAdded() {
     String values =
         """
