@@ -134,6 +134,8 @@ networkPolicy:
 backup:
   enabled: false
   schedule: "0 3 * * *"
+  # Backs up continuously instead of by the schedule, for point-in-time restore. Needs a place of its own.
+  continuous: false
   # s3://BUCKET/PATH; or a directory below /backups, which is the volume of volumeClaim.
   place: ""
   volumeClaim: ""
@@ -142,7 +144,7 @@ backup:
   secret: ""
   # A Secret with the key that backups are encrypted with, in its entry `key` (openssl rand -hex 32).
   keySecret: ""
-  # Backups in between add to the one before if node.settings has a node.replica.gc-window longer than the time between two.
+  # Backups in between are incremental.
   fullEvery: 7d
   keep: 30d
   memoryMiB: 1024

@@ -3,7 +3,28 @@
 {{- if not .Values.backup.place -}}
 {{- fail "backup.place must say where backups go: s3://BUCKET/PATH, or a directory below /backups with backup.volumeClaim" -}}
 {{- end -}}
-{{- $rotate := list "backup" "rotate" (printf "--router=%s:7400" $full) (printf "--in=%s" .Values.backup.place) (printf "--full-every=%s" .Values.backup.fullEvery) (printf "--keep=%s" .Values.backup.keep) }}
+{{- $options := list (printf "--router=%s:7400" $full) (printf "--in=%s" .Values.backup.place) (printf "--full-every=%s" .Values.backup.fullEvery) (printf "--keep=%s" .Values.backup.keep) }}
+{{- if .Values.backup.continuous }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $full }}-backup
+  labels:
+    {{- include "halcyon.labels" . | nindent 4 }}
+    app.kubernetes.io/component: backup
+spec:
+  # A continuous backup has one writer.
+  replicas: 1
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      {{- include "halcyon.selector" . | nindent 6 }}
+      app.kubernetes.io/component: backup
+      halcyon.io/backup: continuous
+  template:
+    {{- $pod := dict "root" . "args" (concat (list "backup" "continuous") $options) "size" .Values.backup "room" "256Mi" "continuous" true }}
+    {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.backupTemplate" $pod) "overlay" .Values.backup.podTemplate) | nindent 4 }}
+{{- else }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -13,7 +34,8 @@ metadata:
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .Values.backup.schedule | quote }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" $rotate "size" .Values.backup "room" "256Mi") | nindent 2 }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" (concat (list "backup" "rotate") $options) "size" .Values.backup "room" "256Mi") | nindent 2 }}
+{{- end }}
 ---
 # Never runs by itself. Into an empty cluster: kubectl create job restore --from=cronjob/{{ $full }}-restore
 apiVersion: batch/v1
@@ -61,8 +83,11 @@ metadata:
   labels:
     {{- include "halcyon.labels" .root | nindent 4 }}
     app.kubernetes.io/component: backup
+    {{- if .continuous }}
+    halcyon.io/backup: continuous
+    {{- end }}
 spec:
-  restartPolicy: Never
+  restartPolicy: {{ if .continuous }}Always{{ else }}Never{{ end }}
   # Its annotations may name a cloud's identity, which the store knows.
   serviceAccountName: {{ include "halcyon.fullname" .root }}
   automountServiceAccountToken: false

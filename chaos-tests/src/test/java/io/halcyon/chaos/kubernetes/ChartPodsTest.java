@@ -152,6 +152,22 @@ class ChartPodsTest {
   }
 
   @Test
+  void aContinuousBackupReplacesTheSchedule() {
+    String yaml = render(BACKUP.replace("}", ", continuous: true}"));
+    var backup = Chart.named(yaml, Deployment.class, "shop-halcyon-backup").getSpec();
+
+    assertThat(backup.getTemplate().getMetadata().getLabels())
+        .containsAllEntriesOf(backup.getSelector().getMatchLabels());
+    assertThat(backup.getTemplate().getSpec().getRestartPolicy()).isEqualTo("Always");
+    assertThat(backup.getTemplate().getSpec().getContainers().getFirst().getArgs())
+        .startsWith("backup", "continuous")
+        .contains("--in=s3://backups/shop");
+    assertThat(Chart.all(yaml, CronJob.class))
+        .map(job -> job.getMetadata().getName())
+        .containsExactlyInAnyOrder("shop-halcyon-restore", "shop-halcyon-backup-verify");
+  }
+
+  @Test
   void aProbeKeepsOneHandlerAndPortsAreAdded() {
     String values =
         """
