@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # day-two.sh [STEP...] - does what docs/operate/kubernetes.md says, on the Kubernetes of kubernetes.sh, while a client reads and writes.
-# Prints a line for each step; ends with an error if a step does, a call of the client fails, or a row is lost. About a quarter of an hour:
+# Prints a line for each step; ends with an error if a step does, a call of the client fails, or a row is lost. About half an hour:
 #
 #   deploy/docker/prepare-debian.sh && deploy/k8s/trial/kubernetes.sh up && deploy/k8s/trial/day-two.sh; deploy/k8s/trial/kubernetes.sh down
 #
@@ -109,6 +109,8 @@ backup() {
   upgrade --set backup.enabled=true,backup.place=s3://backups/shop,backup.secret=backup-store,backup.keySecret=backup-key
   rolled_out
   job backup
+  upgrade --set backup.continuous=true,backup.place=s3://backups/continuous
+  await k exec deploy/shop-halcyon-backup -- halcyon backup verify s3://backups/continuous --encrypt-key-file=/key/key
   job backup-verify
 }
 
@@ -154,6 +156,23 @@ lose_volume() {
   rolled_out
   halcyon admin node decommission n3
   await settled n5
+}
+
+# A second release joins. It must survive the first one's scale-in.
+join_release() {
+  $kubernetes run helm -n data install east deploy/k8s/halcyon --wait --timeout 10m --set image.tag=latest,tls.caSecret=shop-halcyon-ca \
+    --set "cluster.join={shop-halcyon-node-0.shop-halcyon-nodes.data.svc.cluster.local:7410}" \
+    --set node.count=1,node.labels.region=east,node.cpu.request=100m,router.replicas=1,router.cpu.request=100m,router.spillClassName=local
+  sql "CREATE TABLESPACE west WITH (labels = 'region=west')"
+  sql "ALTER TABLE orders SET TABLESPACE west"
+  [ "$(service=east-halcyon.data.svc.cluster.local sql "SELECT count(*) FROM orders")" = 20000 ]
+}
+
+remove_release() {
+  await settled n6
+  halcyon admin node decommission n6
+  $kubernetes run helm -n data uninstall east --wait
+  whole
 }
 
 scale_in() {
@@ -205,5 +224,6 @@ step() {
 
 exec 3>>"$work/day-two.log"
 trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; kill "${started[@]}" 2>/dev/null || true' EXIT
-[ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume scale_in restart_all restore
+[ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume \
+  join_release scale_in remove_release restart_all restore
 for each in "$@"; do step "$each"; done

@@ -159,10 +159,10 @@ boot() {
   await "machine $1" run kubectl wait --for=condition=Ready "node/m$1" --timeout=2s
 }
 
-# Three for each machine; a pod that has taken one stays with that machine.
+# Four for each machine; a pod that has taken one stays with that machine.
 volumes() {
   local disk
-  for disk in a b c; do
+  for disk in a b c d; do
     mkdir -p "$work/m$1/$disk"
     cat <<TEXT
 ---
