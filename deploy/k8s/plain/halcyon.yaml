@@ -272,6 +272,16 @@ spec:
             configMapKeyRef:
               key: nodes
               name: halcyon-contacts
+        - name: ZONE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['topology.kubernetes.io/zone']
+        - name: REGION
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['topology.kubernetes.io/region']
+        - name: HALCYON_ROUTER_LABELS
+          value: region=$(REGION),zone=$(ZONE)
         - name: HALCYON_ROUTER_SQL_SPILL_BYTES_MAX
           value: "8589934592"
         - name: HALCYON_ROUTER_TLS_CA

@@ -120,9 +120,14 @@ class ChartPodsTest {
         .isEqualTo(Map.of("nodes", "shop-halcyon-node-0" + suffix + ",west:7410", "count", "0"));
     assertThat(yaml).contains("--among=" + suffix);
     var peers =
-        Chart.named(yaml, NetworkPolicy.class, "shop-halcyon-node").getSpec().getIngress().getFirst();
+        Chart.named(yaml, NetworkPolicy.class, "shop-halcyon-node")
+            .getSpec()
+            .getIngress()
+            .getFirst();
     assertThat(peers.getFrom().getLast().getIpBlock().getCidr()).isEqualTo("192.0.2.0/24");
-    assertThat(peers.getPorts()).map(port -> port.getPort().getIntVal()).containsExactly(7410, 7411);
+    assertThat(peers.getPorts())
+        .map(port -> port.getPort().getIntVal())
+        .containsExactly(7410, 7411);
   }
 
   @ParameterizedTest
@@ -148,7 +153,8 @@ class ChartPodsTest {
 
     assertThat(ChartTest.environment(node, "HALCYON_NODE_LABELS"))
         .isEqualTo("host=$(MACHINE),disk=ssd,region=eu,zone=$(ZONE)");
-    assertThat(ChartTest.environment(router, "HALCYON_ROUTER_LABELS")).isEqualTo("region=eu,zone=eu-1");
+    assertThat(ChartTest.environment(router, "HALCYON_ROUTER_LABELS"))
+        .isEqualTo("region=eu,zone=eu-1");
   }
 
   @Test
