@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `halcyon admin erase` and `halcyon admin history`, with a backup and a stopped feed.
-@HalcyonTest(shards = 1)
+@HalcyonTest(nodes = 1, shards = 1)
 class EraseCommandIT {
   private final EmbeddedCluster cluster;
 
