@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
@@ -85,9 +86,10 @@ final class Attempt {
     request = name;
   }
 
-  /// Fixes the anchor, if it is not fixed yet.
+  /// Fixes the anchor, if it is not fixed yet. Intents and saved locks on any shard contain it, so
+  /// a pinned key is replaced by one that has only its token.
   TxnRef anchoredAt(Key key) {
-    Key fixed = anchor == null ? key : anchor;
+    Key fixed = anchor == null ? new Key(StoredKey.withoutValues(key.bytes())) : anchor;
     anchor = fixed;
     return new TxnRef(id(), fixed);
   }
