@@ -17,6 +17,8 @@ import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.router.admin.PlacementRules;
+import io.halcyon.router.admin.SqlPlacement;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -222,7 +224,9 @@ public final class Router implements AutoCloseable {
     ClusterAdmin operators = new ClusterAdmin(view, cluster.nodeAdmin(), clock);
     admin = operators;
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
-    TransactionStorage storage = new TransactionStorage(transactions, bulk, watches);
+    TransactionStorage storage =
+        new TransactionStorage(
+            transactions, bulk, watches, new SqlPlacement(new PlacementRules(operators, view)));
     sqlStorage = storage;
     StoredEngine engine =
         engine(

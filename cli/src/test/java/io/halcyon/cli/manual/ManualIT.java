@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// - `sql`: the blocks of a page run in order, in a new database. A statement that must fail ends
 ///   with a comment such as `-- error 23505`. A `text` block right after it is its expected output.
+/// - `sql fragment`: is ignored; it needs a cluster of another shape.
 /// - `java`: runs as the body of a method with a parameter `HalcyonClient client`. A `java
 ///   compile-only` block is only compiled, and a `java fragment` block is ignored.
 /// - `console`: each `$ halcyon` line must exit with 0. The output shown is not compared.

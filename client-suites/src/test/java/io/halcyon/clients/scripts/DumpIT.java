@@ -52,6 +52,12 @@ class DumpIT {
           source,
           "alter role dump_owner createdb password 'p'; alter role dump_owner set timezone = 'UTC'");
       psql(source, VECTORS);
+      psql(
+          source,
+          "create tablespace near owner dump_owner with (labels = 'region=eu', leader_zone = 'eu-1')");
+      psql(
+          source,
+          "grant create on tablespace near to public; alter table embedded set tablespace near");
       run(source, "pg_dump", "--format=directory", "--jobs=3", "--file=" + archive);
       // In the source's order, which is that of privileges. The script then fails to make them.
       psql(target, "create role dump_owner; create role \"dump reader\"");
@@ -61,6 +67,7 @@ class DumpIT {
 
       assertThat(unguarded(roles(target)))
           .isEqualTo(unguarded(roles(source)))
+          .contains("ALTER TABLESPACE near SET (labels='region=eu', leader_zone='eu-1');")
           .anyMatch(line -> line.contains("CREATEDB NOLOGIN") && line.contains("SCRAM-SHA-256"));
       assertThat(dump(target))
           .isEqualTo(dump(source))
@@ -69,6 +76,7 @@ class DumpIT {
               "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
               "CREATE TYPE app.pair AS (",
+              "SET default_tablespace = near;",
               "CREATE INDEX embedded_v_idx ON public.embedded USING hnsw (v public.vector_cosine_ops) WITH (m='8');",
               "COMMENT ON CONSTRAINT one_each ON public.seats IS 'in the end';",
               "    ADD CONSTRAINT one_each UNIQUE (place) DEFERRABLE INITIALLY DEFERRED;",
@@ -160,7 +168,11 @@ class DumpIT {
   }
 
   private static EmbeddedCluster start() throws IOException {
-    return Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
+    return Halcyon.cluster(1)
+        .shards(2)
+        .nodeSettings(config -> config.withLabels(Map.of("region", "eu", "zone", "eu-1")))
+        .readyWithin(Duration.ofMinutes(5))
+        .start();
   }
 
   private static String roles(EmbeddedCluster cluster) {

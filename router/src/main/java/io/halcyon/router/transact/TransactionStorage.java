@@ -11,6 +11,7 @@ import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
@@ -34,8 +35,11 @@ public final class TransactionStorage implements Storage {
   private final Transactions transactions;
   private final BulkAccess bulk;
   private final Watches watches;
+  private final ClusterPlacement placement;
 
-  public TransactionStorage(Transactions transactions, BulkAccess bulk, Watches watches) {
+  public TransactionStorage(
+      Transactions transactions, BulkAccess bulk, Watches watches, ClusterPlacement placement) {
+    this.placement = placement;
     this.watches = watches;
     this.transactions = transactions;
     this.bulk = bulk;
@@ -49,6 +53,11 @@ public final class TransactionStorage implements Storage {
   @Override
   public KeyLoad load(LongSupplier notAfter) {
     return bulk.load(notAfter);
+  }
+
+  @Override
+  public ClusterPlacement placement() {
+    return placement;
   }
 
   @Override

@@ -64,7 +64,7 @@ final class AnalyzeRunner {
     } finally {
       look.storage().rollback();
     }
-    write(found, false);
+    write(found, look.snapshot(), false);
     count(
         catalog.databaseOf(known),
         found.keySet(),
@@ -110,7 +110,7 @@ final class AnalyzeRunner {
       session.changes().outdate(table.id());
       notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
-    write(found, all && later.isEmpty());
+    write(found, look.snapshot(), all && later.isEmpty());
     count(
         session.snapshot().database().id(),
         found.keySet(),
@@ -230,8 +230,9 @@ final class AnalyzeRunner {
     return new TableStatistics(sample.seen(), found);
   }
 
+  /// @param sampled the catalog by which the rows were read
   /// @param all whether to remove those of tables that are no more, too
-  private void write(Map<Integer, TableStatistics> found, boolean all) {
+  private void write(Map<Integer, TableStatistics> found, CatalogSnapshot sampled, boolean all) {
     StatisticsCache statistics = engine.statistics();
     Map<Long, TableStatistics> gone = new HashMap<>();
     if (all) {
@@ -247,10 +248,24 @@ final class AnalyzeRunner {
           found.keySet().forEach(table -> tables.add((long) table));
           StatisticsStore.logChange(transaction, engine.storage().level(), tables);
           StatisticsStore.requireRecent(transaction, sampledAt);
-          found.forEach((table, each) -> StatisticsStore.write(transaction, table, each));
+          // A table that moves to another tablespace needs the lock that was just taken.
+          CatalogSnapshot now = engine.catalog();
+          found.forEach((id, each) -> {
+            if (now.find(id) instanceof TableDescriptor table) {
+              boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, now);
+              StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
+            }
+          });
           gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
         });
     statistics.read();
+    found.keySet().forEach(table -> statistics.readValues(table));
     new VectorRetraining(engine).check(found);
+  }
+
+  /// Returns whether a catalog pins none of a table's rows to another group than the table's.
+  private static boolean mayHoldValues(TableDescriptor table, CatalogSnapshot catalog) {
+    return Set.of(table.group())
+        .containsAll(catalog.tablespaces().groupsBehind(List.of(table.id())));
   }
 }

@@ -14,8 +14,11 @@ import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.Concerned;
 import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.memory.MemoryBudget;
@@ -382,6 +385,8 @@ final class EngineTransaction implements DdlTransaction {
       // The fence may have passed while others had their turn.
       gates.room().keepLeasesAway(age);
     }
+    StatisticsStore.removeOfMoved(storage, committed.snapshot(), snapshot())
+        .forEach(table -> changes().outdate(table));
     // A lock can be lost; what is validated cannot.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
@@ -391,6 +396,13 @@ final class EngineTransaction implements DdlTransaction {
     long at = gates.room().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), engine.counters(), createdMillis);
     return at;
+  }
+
+  /// After the commit, passes its changes of tablespaces on to the cluster; returns warnings.
+  List<SqlError> applyTablespaces() {
+    return edit.changed()
+        ? new TablespaceRules(engine.storage()).apply(committed.snapshot(), snapshot())
+        : List.of();
   }
 
   /// It would lose all the same, over a key that means nothing to its user.

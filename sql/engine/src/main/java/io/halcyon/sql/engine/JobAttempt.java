@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.store.CheckpointKeys;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -64,7 +65,7 @@ final class JobAttempt implements AutoCloseable {
   }
 
   /// @param digest of the work, in the catalog before
-  private record Rehearsal(RowWork work, String digest) {}
+  private record Rehearsal(RowWork work, String digest, CheckpointKeys keys) {}
 
   /// @param working called now and then; may throw
   JobAttempt(StoredEngine engine, JobLease lease, Runnable working) {
@@ -130,9 +131,12 @@ final class JobAttempt implements AutoCloseable {
       commit(null, null);
       return;
     }
-    JobRun.Checkpoint usable = from != null && from.work().equals(rehearsal.digest()) ? from : null;
+    JobRun.Checkpoint usable =
+        from != null && from.work().equals(rehearsal.digest())
+            ? rehearsal.keys().load(engine.storage(), from)
+            : null;
     if (usable != null) {
-      lease.renew(transaction -> kept(transaction, usable));
+      lease.renew(transaction -> kept(transaction, rehearsal, usable));
     }
     try (OnlinePass pass =
         new OnlinePass(
@@ -152,6 +156,7 @@ final class JobAttempt implements AutoCloseable {
       requireCurrent(rehearsal, engine.catalog());
       throw e;
     }
+    rehearsal.keys().discard(engine.storage());
   }
 
   /// Returns null if there is nothing to be done beside a transaction by now.
@@ -162,7 +167,8 @@ final class JobAttempt implements AutoCloseable {
       SchemaRunner runner = new SchemaRunner(engine, transaction, statement);
       RowWork work = runner.change(served(transaction::snapshot), true, positions()).work();
       return work != null && runner.isOnline(work)
-          ? new Rehearsal(work, work.digest(before))
+          ? new Rehearsal(
+              work, work.digest(before), CheckpointKeys.of(engine.storage(), work.after().group()))
           : null;
     } finally {
       transaction.end();
@@ -204,16 +210,24 @@ final class JobAttempt implements AutoCloseable {
   private void save(Rehearsal rehearsal, OnlinePass pass) {
     requireCurrent(rehearsal, engine.catalog());
     lease.renew(transaction ->
-        kept(transaction, pass.checkpoint(rehearsal.digest(), transaction.readTimestamp())));
+        kept(
+            transaction,
+            rehearsal,
+            pass.checkpoint(rehearsal.digest(), transaction.readTimestamp())));
   }
 
-  private JobRun kept(StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
+  private JobRun kept(
+      StorageTransaction transaction, Rehearsal rehearsal, JobRun.Checkpoint checkpoint) {
     for (int draft : checkpoint.drafts()) {
       if (!StorageNumbers.keep(transaction, draft)) {
         throw new Outdated("its backfill was abandoned");
       }
     }
-    return lease.run().reached(checkpoint, positions);
+    JobRun.Checkpoint stored = rehearsal.keys().store(transaction, checkpoint);
+    if (stored == null) {
+      throw new Outdated("its checkpoint expired");
+    }
+    return lease.run().reached(stored, positions);
   }
 
   private static void requireCurrent(Rehearsal rehearsal, CatalogSnapshot committed) {

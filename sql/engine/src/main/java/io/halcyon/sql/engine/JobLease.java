@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -10,9 +11,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.table.RowWork;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -61,15 +62,20 @@ final class JobLease implements AutoCloseable {
 
   /// Stores a new job, and returns its lease.
   static JobLease ofNew(
-      Storage storage, Duration length, String statement, RowWork work, Job.Asker asker) {
+      Storage storage,
+      Duration length,
+      String statement,
+      Descriptor subject,
+      Set<Integer> read,
+      Job.Asker asker) {
     Held held =
         storage.transact(transaction -> {
           Job job =
               new Job(
                   JobStore.takeId(transaction),
                   statement,
-                  work.after().name(),
-                  new Job.Reach(work.after().id(), work.tables()),
+                  subject.name(),
+                  new Job.Reach(subject.id(), read),
                   asker,
                   Job.State.RUNNING,
                   Randomness.identity(),

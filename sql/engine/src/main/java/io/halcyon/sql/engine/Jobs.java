@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.JobRun;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -91,9 +93,20 @@ public final class Jobs implements AutoCloseable {
   /// @param cancelled whether it is to be given up
   /// @throws SqlError if it has not; 57P01 or 40003 if it still may
   void run(Statement statement, RowWork work, Job.Asker asker, BooleanSupplier cancelled) {
-    JobLease lease = JobLease.ofNew(storage(), length(), Printer.print(statement), work, asker);
+    run(Printer.print(statement), work.after(), work.tables(), asker, cancelled);
+  }
+
+  /// @param subject what the statement changes
+  /// @param read the ids of that and of all tables whose rows count
+  void run(
+      String statement,
+      Descriptor subject,
+      Set<Integer> read,
+      Job.Asker asker,
+      BooleanSupplier cancelled) {
+    JobLease lease = JobLease.ofNew(storage(), length(), statement, subject, read, asker);
     int id = lease.job().id();
-    carryOn(lease, cancelled);
+    carryOnInSession(lease, cancelled);
     for (int failed = 0; ; Patience.pause(LOOK)) {
       if (isClosed()) {
         throw goesOn(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
@@ -116,7 +129,8 @@ public final class Jobs implements AutoCloseable {
   ///
   /// @param work names its tables
   void startInBackground(String statement, RowWork work, Job.Asker asker) {
-    carryOnInBackground(JobLease.ofNew(storage(), length(), statement, work, asker));
+    carryOnInBackground(
+        JobLease.ofNew(storage(), length(), statement, work.after(), work.tables(), asker));
   }
 
   private void carryOnInBackground(JobLease lease) {
@@ -146,7 +160,7 @@ public final class Jobs implements AutoCloseable {
     if (end == null) {
       JobLease lease = JobLease.takeOver(storage(), length(), id);
       if (lease != null) {
-        carryOn(lease, cancelled);
+        carryOnInSession(lease, cancelled);
       }
       return false;
     }
@@ -157,8 +171,29 @@ public final class Jobs implements AutoCloseable {
     return true;
   }
 
+  private void carryOnInSession(JobLease lease, BooleanSupplier cancelled) {
+    SqlError unstored = carryOn(lease, cancelled);
+    if (unstored != null) {
+      throw unstored;
+    }
+  }
+
+  /// Returns an error without its text if that may quote pinned rows: jobs are not pinned.
+  private Optional<SqlError> redacted(Job job, SqlError problem) {
+    Job.Reach reach = job.reach();
+    return reach == null || engine.catalog().tablespaces().groupsBehind(reach.read()).isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new SqlError(
+                problem.sqlState(),
+                "error %s; its text is not stored because the job reads a pinned table"
+                    .formatted(problem.sqlState())));
+  }
+
   /// Returns when the job has ended, or is somebody's to take over.
-  private void carryOn(JobLease lease, BooleanSupplier cancelled) {
+  ///
+  /// @return the error that ended the job, if it was stored without its text
+  private @Nullable SqlError carryOn(JobLease lease, BooleanSupplier cancelled) {
     Job job = lease.job();
     log.atInfo()
         .addKeyValue("job", job.id())
@@ -167,12 +202,16 @@ public final class Jobs implements AutoCloseable {
         .log(job.resumed() == 0 ? "job begun" : "job taken over");
     try (lease) {
       SqlError problem = attempt(lease, cancelled);
+      SqlError unstored = null;
       if (problem == null) {
         lease.tidy();
       } else if (isPassing(problem)) {
-        lease.renew(_ -> lease.run().troubledBy(problem.message()));
+        String trouble = redacted(job, problem).orElse(problem).message();
+        lease.renew(_ -> lease.run().troubledBy(trouble));
       } else {
-        lease.fail(problem);
+        Optional<SqlError> redacted = redacted(job, problem);
+        lease.fail(redacted.orElse(problem));
+        unstored = redacted.isPresent() ? problem : null;
       }
       // Not the message, which may tell of rows.
       log.atInfo()
@@ -180,11 +219,13 @@ public final class Jobs implements AutoCloseable {
           .addKeyValue(
               "sqlstate", problem == null ? SqlState.SUCCESSFUL_COMPLETION : problem.sqlState())
           .log(problem != null && isPassing(problem) ? "job interrupted" : "job ended");
+      return unstored;
     } catch (JobLease.Lost | HalcyonException e) {
       log.atInfo()
           .addKeyValue("job", job.id())
           .addKeyValue("problem", e.getMessage())
           .log("job left to others");
+      return null;
     }
   }
 

@@ -84,7 +84,10 @@ final class OnlinePass implements AutoCloseable {
                 engine.config().statementBytesMax(),
                 working)
             : null;
-    this.drafts = from == null ? StorageNumbers.drafts(storage, work.draftCount()) : from.drafts();
+    this.drafts =
+        from == null
+            ? StorageNumbers.drafts(storage, work.after().group(), work.draftCount())
+            : from.drafts();
     this.worker = engine.worker(work, work.storedUnder(drafts), session);
     if (training != null) {
       training.store(worker, storage, notAfter);

@@ -254,8 +254,8 @@ public final class RowLoad implements AutoCloseable {
   }
 
   private void begin() {
-    int number = StorageNumbers.draft(storage);
     TableDescriptor before = transaction.snapshot().table(table);
+    int number = StorageNumbers.draft(storage, before.group());
     TableDescriptor after =
         index == IndexDescriptor.PRIMARY
             ? before.stored(number)

@@ -4,11 +4,10 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
-import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -24,9 +23,8 @@ import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import io.halcyon.sql.table.MovedRows;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -90,7 +88,14 @@ public final class SqlErasure {
     }
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
     retry.run(engine.statistics()::read);
-    for (long table : List.copyOf(engine.statistics().all().keySet())) {
+    Set<Long> analyzed = new HashSet<>(engine.statistics().all().keySet());
+    // A restored pinned table has values of its statistics before it has been analyzed.
+    Tablespaces tablespaces = retry.call(engine::catalog).tablespaces();
+    tablespaces
+        .all()
+        .forEach(each ->
+            tablespaces.tablesIn(each.group()).forEach(table -> analyzed.add((long) table.id())));
+    for (long table : analyzed) {
       retry.run(() -> replaceStatistics((int) table));
     }
     for (Job job : retry.call(() -> storage.look(JobStore::jobs))) {
@@ -98,14 +103,20 @@ public final class SqlErasure {
         change(transaction -> JobStore.eraseError(transaction, job));
       }
     }
-    forEachPage(
-        MovedRows.all(), page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
+    eraseMovedRows(0);
+    tablespaces.all().forEach(each -> eraseMovedRows(each.group()));
     forEachPage(
         KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
         page -> change(transaction -> page.keys().forEach(transaction::delete)));
     dropped =
         Lists.filter(
             retry.call(() -> storage.look(StorageNumbers::all)), unused -> !unused.draft());
+  }
+
+  private void eraseMovedRows(int group) {
+    forEachPage(
+        MovedRows.all(group),
+        page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
   }
 
   private void stripDroppedColumns(TableDescriptor table) {
@@ -153,16 +164,15 @@ public final class SqlErasure {
       return;
     }
     Descriptor table = engine.catalog().find(id);
-    Map<Integer, ColumnStatistics> kept = new HashMap<>(stored.columns());
-    if (table instanceof TableDescriptor existing
-        && !kept.keySet().retainAll(Lists.map(existing.columns(), ColumnDescriptor::id))) {
+    if (table instanceof TableDescriptor existing && !new DroppedFields(existing).possible()) {
       return;
     }
     storage.change(transaction -> {
       StatisticsStore.logChange(transaction, storage.level(), List.of((long) id));
-      StatisticsStore.remove(transaction, id, stored);
-      if (table instanceof TableDescriptor) {
-        StatisticsStore.write(transaction, id, new TableStatistics(stored.rows(), kept));
+      if (table instanceof TableDescriptor existing) {
+        StatisticsStore.removeOfDroppedColumns(transaction, existing);
+      } else {
+        StatisticsStore.remove(transaction, id, stored);
       }
     });
   }

@@ -441,6 +441,9 @@ final class StoredSession implements EngineSession {
       // Undoes nothing if it has committed.
       rollback();
     }
+    if (now != null) {
+      now.applyTablespaces().forEach(warning -> above.get().services().notice(warning));
+    }
   }
 
   private void over() {
@@ -467,6 +470,16 @@ final class StoredSession implements EngineSession {
     CatalogSnapshot before = now.snapshot();
     Schema.Changed changed =
         runner.change(context, implicit, () -> StorageNumbers.ofPosition(engine.storage()));
+    TablespaceMove move = TablespaceMove.of(statement, before, now.snapshot(), changed);
+    if (move != null && alone) {
+      transaction = null;
+      now.end();
+      move.run(engine.jobs(), statement, context, this::isCancelled);
+      return changed.tag();
+    }
+    if (move != null) {
+      move.requireTransactional();
+    }
     RowWork work = changed.work();
     // A router of an earlier release could not resume a job in such a zone.
     boolean resumable =

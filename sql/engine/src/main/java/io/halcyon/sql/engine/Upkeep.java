@@ -4,17 +4,22 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.StorageNumbers;
 import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
+import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
@@ -61,6 +66,7 @@ final class Upkeep {
     if (now - dueNanos >= PAUSE.toNanos()) {
       // Still due for whoever comes.
       dueNanos = now;
+      reconcileTablespaces();
       if (StorageNumbers.mayBeUnused(storage)) {
         removeUnused();
       }
@@ -70,6 +76,7 @@ final class Upkeep {
   private void run() {
     try {
       engine.counters().prune(this::existingIds);
+      reconcileTablespaces();
       removeUnused();
       analyzeChanged();
     } catch (HalcyonException | SqlError e) {
@@ -83,6 +90,18 @@ final class Upkeep {
   private IntPredicate existingIds() {
     CatalogSnapshot catalog = engine.catalog();
     return id -> catalog.find(id) != null || !catalog.withPart(id).isEmpty();
+  }
+
+  void reconcileTablespaces() {
+    for (ClusterPlacement.Rule rule : storage.placement().rules()) {
+      try {
+        new TablespaceRules(storage).reconcile(rule, engine::snapshot);
+      } catch (HalcyonException | SqlError e) {
+        log.atWarn()
+            .addKeyValue("problem", e.getMessage())
+            .log("a placement rule could not be reconciled with its tablespace");
+      }
+    }
   }
 
   /// Rows were inserted, changed or removed.
@@ -121,13 +140,17 @@ final class Upkeep {
           return transaction.readTimestamp();
         });
     int removed = 0;
+    Set<Integer> unavailable = new HashSet<>();
     for (Unused unused : found) {
+      if (unavailable.contains(StoredKey.groupOf(unused.number()))) {
+        continue;
+      }
       boolean gone =
           unused.draft()
               ? now - unused.at() >= HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS)
                   && givenUp(unused)
-                  && remove(unused)
-              : remove(StorageNumbers.dated(storage, unused, now));
+                  && remove(unused, unavailable)
+              : remove(StorageNumbers.dated(storage, unused, now), unavailable);
       if (gone) {
         removed++;
       }
@@ -139,14 +162,21 @@ final class Upkeep {
     return storage.transact(transaction -> StorageNumbers.giveUp(transaction, draft));
   }
 
-  private boolean remove(Unused unused) {
+  /// @param unavailable gets a placement group that fails, so that it does not hold up the others
+  private boolean remove(Unused unused, Set<Integer> unavailable) {
     try {
       storage.drop(unused.start(), unused.end(), unused.draft() ? 0 : unused.at());
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.OutOfRange) {
         return false; // later
       }
-      throw e;
+      int group = StoredKey.groupOf(unused.number());
+      if (group == 0) {
+        throw e;
+      }
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("pinned keys were not removed");
+      unavailable.add(group);
+      return false;
     }
     storage.change(transaction -> StorageNumbers.removed(transaction, unused));
     return true;

@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.context.Acting;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -275,6 +276,7 @@ public final class Authority {
       case null -> "an object that is gone";
       case Relation relation -> relation.described();
       case DatabaseDescriptor database -> "database " + database.name();
+      case TablespaceDescriptor tablespace -> "tablespace " + tablespace.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
       case OwnType type -> "type " + type.name();
       case CollationDescriptor collation -> "collation " + collation.name();

@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.AggregateDefinition;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -22,6 +23,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.TypeDetails.Label;
@@ -74,6 +76,14 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
       case CollationDescriptor old ->
           new CollationDescriptor(
               id(old.id()), id(old.schema()), old.name(), old.definition(), old.comment());
+      case TablespaceDescriptor old ->
+          new TablespaceDescriptor(
+              old.id(),
+              old.name(),
+              StoredKey.groupOf(number(old.id())),
+              number(old.reservation()),
+              old.options(),
+              old.comment());
       case EnumDescriptor listed -> enumOf(listed);
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);
@@ -98,7 +108,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         settings,
         old.impliesPublic(),
         old.comment(),
-        collation(old.collation()));
+        collation(old.collation()),
+        id(old.tablespace()));
   }
 
   private ViewDescriptor view(ViewDescriptor old) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -8,6 +9,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
@@ -19,12 +21,10 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -68,13 +68,8 @@ public final class TableRestore {
     }
     List<Descriptor> objects = wanted(target).objects();
     CatalogLevel.require(storage, target, objects);
-    NavigableSet<Integer> needed = numbers(objects);
-    Map<Integer, Integer> numbers = new TreeMap<>();
-    if (!needed.isEmpty()) {
-      Iterator<Integer> drafts = StorageNumbers.drafts(storage, needed.size()).iterator();
-      needed.forEach(number -> numbers.put(number, drafts.next()));
-    }
-    return numbers;
+    return new RestoredPlacement(saved.snapshot(), target, objects)
+        .drafts(storage, numbers(objects));
   }
 
   /// Keeps numbers while their keys are loaded; to be called every few minutes.
@@ -104,7 +99,7 @@ public final class TableRestore {
   public List<Integer> finish(
       StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {
     CatalogSnapshot now = CatalogStore.load(transaction);
-    if (!numbers.isEmpty() && numbers.values().stream().allMatch(number -> leads(now, number))) {
+    if (numbers.values().stream().anyMatch(number -> leads(now, number))) {
       return List.of();
     }
     Wanted wanted = wanted(now);
@@ -117,7 +112,11 @@ public final class TableRestore {
     if (!StorageNumbers.publishAll(transaction, numbers.values())) {
       throw givenUp();
     }
-    Renumbering renumbering = new Renumbering(ids(transaction, wanted), numbers);
+    var placement = new RestoredPlacement(saved.snapshot(), now, wanted.objects());
+    placement.requireCurrent(numbers);
+    Map<Integer, Integer> ids = ids(transaction, wanted);
+    ids.putAll(placement.tablespaceIds());
+    Renumbering renumbering = new Renumbering(ids, numbers);
     if (scope.isAll()) {
       saved.takeIds(transaction);
     }
@@ -136,6 +135,7 @@ public final class TableRestore {
 
   private static boolean leads(CatalogSnapshot catalog, int number) {
     return catalog.leadsTo(number)
+        || Lists.any(catalog.tablespaces().all(), each -> each.reservation() == number)
         || catalog.withPart(number).stream()
             .anyMatch(object ->
                 object instanceof SequenceDescriptor sequence && sequence.position() == number);
@@ -212,6 +212,8 @@ public final class TableRestore {
             .forEach(numbers::add);
       } else if (object instanceof SequenceDescriptor sequence) {
         numbers.add(sequence.positionKey());
+      } else if (object instanceof TablespaceDescriptor tablespace) {
+        numbers.addAll(List.of(tablespace.id(), tablespace.reservation()));
       }
     }
     return numbers;

@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -82,9 +83,11 @@ public final class ChangeGuard {
     acl.changes().forEach(edit::put);
   }
 
-  /// The statements about roles and databases have rules of their own.
+  /// The statements about roles, databases and tablespaces have rules of their own.
   private static boolean isOwned(Descriptor object) {
-    return !(object instanceof RoleDescriptor || object instanceof DatabaseDescriptor)
+    return !(object instanceof RoleDescriptor
+            || object instanceof DatabaseDescriptor
+            || object instanceof TablespaceDescriptor)
         && !SchemaDescriptor.isTemporary(object);
   }
 

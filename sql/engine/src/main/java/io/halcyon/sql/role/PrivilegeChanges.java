@@ -158,6 +158,7 @@ final class PrivilegeChanges {
       switch (target.kind()) {
         case "TABLE", "SEQUENCE" -> found.add(relation(name, target.kind().equals("SEQUENCE")));
         case "DATABASE" -> found.add(transaction.snapshot().requireDatabase(name.last()));
+        case "TABLESPACE" -> found.add(transaction.snapshot().tablespaces().require(name.last()));
         case "SCHEMA" -> found.add(schema(transaction.snapshot(), name.last()));
         case "ALL TABLES IN SCHEMA" ->
             found.addAll(relations(schema(transaction.snapshot(), name.last()), false));
@@ -282,6 +283,7 @@ final class PrivilegeChanges {
       case SEQUENCES -> "sequence";
       case SCHEMAS -> "schema";
       case DATABASES -> "database";
+      case TABLESPACES -> "tablespace";
       case FUNCTIONS -> "function";
       case TABLES -> "relation";
     };

@@ -192,7 +192,8 @@ final class ConstraintMaker {
     IndexMaker.requireKeyTypes(table, index);
   }
 
-  private static void refuse(Constraint constraint, Constraint.Key key) {
+  private void refuse(Constraint constraint, Constraint.Key key) {
+    new TablePlacement(schema).requireOfTable(table, key.parameters(), constraint.at());
     LocalOption.refuseForConstraint(key.parameters());
     if (key.index() != null) {
       throw new SqlError(

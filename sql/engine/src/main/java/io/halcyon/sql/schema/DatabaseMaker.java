@@ -220,7 +220,7 @@ record DatabaseMaker(Schema schema) {
     }
   }
 
-  private static void requireNoBlock(String statement, boolean implicit) {
+  static void requireNoBlock(String statement, boolean implicit) {
     if (!implicit) {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION, statement + " cannot run inside a transaction block");

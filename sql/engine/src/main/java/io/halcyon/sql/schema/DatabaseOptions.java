@@ -43,6 +43,8 @@ record DatabaseOptions(Schema schema, List<Option> options) {
       }
       if (option.name().equals("allow_connections")) {
         changed = changed.allowingConnections(isDefault(option) || truth(option));
+      } else if (option.name().equals("tablespace") && !isDefault(option)) {
+        changed = new TablePlacement(schema).move(changed, text(option));
       } else if (!isDefault(option)) {
         check(option);
       }
@@ -69,8 +71,6 @@ record DatabaseOptions(Schema schema, List<Option> options) {
               "Create an empty database and fill it with pg_dump … | psql.");
       case "encoding" ->
           require(value.matches("utf8|unicode|6"), option, "All text is encoded as UTF8.");
-      case "tablespace" ->
-          require(value.equals("pgdefault"), option, "The cluster places data automatically.");
       case "connection_limit" ->
           require(text(option).equals("-1"), option, "Set a CONNECTION LIMIT on roles instead.");
       case "is_template" ->

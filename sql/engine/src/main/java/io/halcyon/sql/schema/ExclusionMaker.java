@@ -33,6 +33,7 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
               SqlState.UNDEFINED_OBJECT, "access method \"%s\" does not exist".formatted(method));
     }
     LocalOption.refuseForConstraint(written.parameters());
+    new TablePlacement(schema).requireOfTable(table, written.parameters(), constraint.at());
     IndexMethod.BTREE.requireIdle(written.parameters(), constraint.at());
     IndexDescriptor plain =
         new IndexMaker(schema)

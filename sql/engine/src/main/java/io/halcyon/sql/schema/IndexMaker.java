@@ -54,6 +54,7 @@ final class IndexMaker {
   String add(TableStatement.CreateIndex create) {
     IndexMethod method = IndexMethod.of(create, schema);
     TableDescriptor table = schema.stored(create.table().name());
+    new TablePlacement(schema).requireOfTable(table, create.parameters(), create.at());
     IndexDescriptor index = described(create, method, table);
     if (schema.snapshot().taken(table.schema(), index.name())) {
       schema.skipIf(create.ifNotExists(), Schema.taken(index.name()));

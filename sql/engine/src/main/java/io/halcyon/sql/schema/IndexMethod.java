@@ -78,9 +78,6 @@ enum IndexMethod {
 
   /// Requires that the parameters of an index ask for nothing that would matter, except `local`.
   void requireIdle(Constraint.IndexParameters parameters, Position at) {
-    if (parameters.tablespace() != null) {
-      throw SqlError.unsupported("TABLESPACE", at);
-    }
     for (var option : parameters.options()) {
       if (ofVectors() == null
           && !idleParameters().contains(option.name())

@@ -81,10 +81,8 @@ public final class Materializer {
                 place,
                 create.name().last(),
                 stored(columns, create.columns()),
-                create.parameters());
-    if (create.materializedView()) {
-      table = table.materializing(view(create));
-    }
+                create.parameters(),
+                create.materializedView() ? view(create) : null);
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     ChangeGuard.settle(Authority.of(before, session), create, before, transaction.edit());
@@ -205,7 +203,7 @@ public final class Materializer {
     TableDescriptor old = transaction.snapshot().table(id);
     Materialized view = Objects.requireNonNull(old.materialized());
     TableDescriptor table =
-        old.stored(schema.newId()).materializing(view.holding(refresh.withData())).next();
+        old.stored(schema.newNumber(old)).materializing(view.holding(refresh.withData())).next();
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     StorageNumbers.drop(transaction.storage(), old);
@@ -223,7 +221,9 @@ public final class Materializer {
   ///
   /// @throws SqlError 42809 if `ALTER TABLE` would change one
   static void requireAlterable(TableDescriptor table, AlterAction action) {
-    if (table.materialized() == null) {
+    if (table.materialized() == null
+        || (action instanceof AlterAction.Simple simple
+            && simple.action().equals("SET TABLESPACE"))) {
       return;
     }
     String words =

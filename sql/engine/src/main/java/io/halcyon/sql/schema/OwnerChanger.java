@@ -44,6 +44,8 @@ final class OwnerChanger {
           give(new FunctionEditor(schema).find(of), set.owner());
       case ObjectRef of when kind == ObjectKind.COLLATION ->
           give(new CollationMaker(schema).find(of), set.owner());
+      case ObjectRef of when kind == ObjectKind.TABLESPACE ->
+          give(new TablespaceMaker(schema).owned(of), set.owner());
       case ObjectRef of when TypeEditor.edits(kind) ->
           give(new TypeEditor(schema).find(of), set.owner());
       default ->

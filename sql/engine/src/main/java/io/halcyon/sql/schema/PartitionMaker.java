@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row is moved.
+/// `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row changes its table.
 record PartitionMaker(Schema schema, TableDescriptor parent) {
   PartitionMaker {
     schema.authority().requireOwner(parent.id());
@@ -96,6 +96,7 @@ record PartitionMaker(Schema schema, TableDescriptor parent) {
     PartitionRules.requireColumnsOf(parent, table, SqlState.DATATYPE_MISMATCH);
     new PartitionInheritance(schema, parent, table.id()).requireChecks();
     var _ = schema.rowsOf(table);
+    new TablePlacement(schema).attach(table, parent);
     link(table, bound);
     requireRows(schema.snapshot().table(table.id()), "partition constraint of relation");
     new PartitionInheritance(schema, parent, table.id()).inherit(_ -> true);

@@ -18,10 +18,12 @@ final class RowPlan {
   private final Map<Integer, BoundExpression> values = new HashMap<>();
   private final Set<Integer> converted = new HashSet<>();
   private boolean rewrites;
+  private int group;
 
   /// @param before the table as the statement has found it
   RowPlan(TableLayout before) {
     this.before = before;
+    this.group = before.table().group();
   }
 
   /// Returns the table as the statement has found it.
@@ -45,11 +47,17 @@ final class RowPlan {
     rewrites = true;
   }
 
+  /// Rows and index entries are to be in a placement group.
+  void moveTo(int target) {
+    rewrites |= target != group;
+    group = target;
+  }
+
   /// All actions are done: gives the table new keys if it needs them.
   void settle(Schema schema) {
     if (rewrites) {
       TableDescriptor table = schema.snapshot().table(before().id());
-      schema.put(StoredCollations.refreshed(table).stored(schema.newNumber(table)));
+      schema.put(StoredCollations.refreshed(table).stored(schema.newNumber(table, group)));
     }
   }
 

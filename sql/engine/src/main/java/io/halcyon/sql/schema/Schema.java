@@ -148,7 +148,15 @@ public final class Schema {
 
   /// Takes another number for the keys of a table.
   int newNumber(TableDescriptor table) {
-    return table.temporary() ? transaction.temporary().nextNumber() : newId();
+    return newNumber(table, table.group());
+  }
+
+  /// The same in another placement group.
+  int newNumber(TableDescriptor table, int group) {
+    if (table.temporary()) {
+      return transaction.temporary().nextNumber();
+    }
+    return group == 0 ? newId() : StorageNumbers.pinned(storage, group);
   }
 
   /// Returns what the statement wants of a table's rows. The first call comes before the table is
@@ -196,6 +204,9 @@ public final class Schema {
               new DatabaseMaker(this).create(create, implicit);
           case ObjectStatement.AlterDatabase alter -> new DatabaseMaker(this).alter(alter);
           case ObjectStatement.DropDatabase drop -> new DatabaseMaker(this).drop(drop, implicit);
+          case ObjectStatement.CreateTablespace create ->
+              new TablespaceMaker(this).create(create, implicit);
+          case ObjectStatement.AlterTablespace alter -> new TablespaceMaker(this).alter(alter);
           case ObjectStatement.CreateSchema create -> createSchema(create);
           case ObjectStatement.CreateDomain create -> new DomainMaker(this).create(create);
           case ObjectStatement.CreateType(_, var name, ObjectStatement.CompositeType body) ->
@@ -264,6 +275,7 @@ public final class Schema {
   private String drop(ObjectStatement.Drop drop) {
     return switch (drop.kind()) {
       case EXTENSION -> new Extensions(this).drop(drop);
+      case TABLESPACE -> new TablespaceMaker(this).drop(drop);
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).drop(drop);
       case TRIGGER -> new TriggerMaker(this).drop(drop);
       case POLICY -> new PolicyMaker(this).drop(drop);
@@ -288,6 +300,7 @@ public final class Schema {
     return switch (comment.target().kind()) {
       case DATABASE -> new DatabaseMaker(this).comment(comment);
       case EXTENSION -> new Extensions(this).comment(comment);
+      case TABLESPACE -> new TablespaceMaker(this).comment(comment);
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(this).comment(comment);
       case TRIGGER -> new TriggerMaker(this).comment(comment);
       case POLICY -> new PolicyMaker(this).comment(comment);

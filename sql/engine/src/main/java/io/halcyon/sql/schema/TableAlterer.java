@@ -107,6 +107,9 @@ final class TableAlterer {
               .attach(schema.table(name), Objects.requireNonNull(bound));
       case AlterAction.Simple simple when simple.action().equals("DETACH PARTITION") ->
           new PartitionMaker(schema, table).detach(simple);
+      case AlterAction.Simple simple when simple.action().equals("SET TABLESPACE") ->
+          new TablePlacement(schema)
+              .move(table, Objects.requireNonNull(simple.name()).last(), alter.only());
       case AlterAction.AddColumn add ->
           agenda.constrain(add, new ColumnAdder(schema, table).add(add));
       case AlterAction.DropColumn drop ->

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
+import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -89,7 +90,10 @@ final class TableMaker {
     Widths.requireColumns(columns.size());
 
     TableDescriptor table =
-        placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
+        placed(
+            new TableDescriptor(id, place.id(), name, columns),
+            create.parameters(),
+            partition == null ? null : partition.parent());
 
     List<String> distribution = likes.distribution(create.parameters().distributeBy());
     if (partition != null && partition.parent().hasPrimaryKey()) {
@@ -180,8 +184,8 @@ final class TableMaker {
       throw SqlError.unsupported("INHERITS", at);
     }
     TableStatement.TableParameters parameters = create.parameters();
-    if (parameters.tablespace() != null || parameters.accessMethod() != null) {
-      throw SqlError.unsupported("TABLESPACE or an access method of a table", at);
+    if (parameters.accessMethod() != null) {
+      throw SqlError.unsupported("an access method of a table", at);
     }
   }
 
@@ -326,8 +330,12 @@ final class TableMaker {
   }
 
   /// Returns a new table with keys where they belong: those of a temporary one are the session's.
-  private TableDescriptor placed(TableDescriptor made, TableStatement.TableParameters parameters) {
+  private TableDescriptor placed(
+      TableDescriptor made,
+      TableStatement.TableParameters parameters,
+      @Nullable TableDescriptor parent) {
     if (SchemaDescriptor.isTemporary(made)) {
+      TablePlacement.requireNoneOfTemporary(parameters.tablespace());
       schema.transaction().temporary().atCommit(made, parameters.onCommit());
       return made.stored(schema.transaction().temporary().nextNumber());
     }
@@ -335,17 +343,22 @@ final class TableMaker {
       throw new SqlError(
           SqlState.INVALID_TABLE_DEFINITION, "ON COMMIT can only be used on temporary tables");
     }
-    return made;
+    int group = new TablePlacement(schema).ofNew(parameters.tablespace(), parent, made.uses());
+    return group == 0 ? made : made.stored(schema.newNumber(made, group));
   }
 
   /// Makes a table without any constraint.
+  ///
+  /// @param view null unless it is a materialized view
   TableDescriptor bare(
       SchemaDescriptor place,
       String name,
       List<ColumnDescriptor> columns,
-      TableStatement.TableParameters parameters) {
+      TableStatement.TableParameters parameters,
+      @Nullable Materialized view) {
+    TableDescriptor plain = new TableDescriptor(schema.newId(), place.id(), name, columns);
     TableDescriptor table =
-        placed(new TableDescriptor(schema.newId(), place.id(), name, columns), parameters);
+        placed(view == null ? plain : plain.materializing(view), parameters, null);
     ConstraintMaker made = new ConstraintMaker(schema, table);
     made.primaryKey(List.of(), List.of());
     return made.table();

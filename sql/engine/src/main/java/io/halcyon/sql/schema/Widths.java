@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.catalog.store.StorageNumbers;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -30,6 +31,13 @@ final class Widths {
         throw new SqlError(
             SqlState.TOO_MANY_COLUMNS,
             "table \"%s\" has used up its column numbers".formatted(table.name()));
+      }
+      if (each.now() instanceof TableDescriptor table
+          && table.group() != 0
+          && table.nextIndex() > StorageNumbers.AUXILIARY_INDEX) {
+        throw new SqlError(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "table \"%s\" has used up its index numbers".formatted(table.name()));
       }
       if (widestIndex(each.now()) > Math.max(INDEX_COLUMNS_MAX, widestIndex(each.old()))) {
         throw new SqlError(

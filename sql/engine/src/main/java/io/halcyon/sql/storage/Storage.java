@@ -49,6 +49,8 @@ public interface Storage extends ClusterLevel {
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction keeper(Duration lockTimeout);
 
+  ClusterPlacement placement();
+
   /// Begins to find out which keys of some prefixes are written or removed after a timestamp.
   KeyWatch watch(List<byte[]> prefixes, long after);
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
@@ -83,9 +84,7 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
               ? privilege(arguments, "USAGE", true, 0)
               : null;
       case TABLESPACE_PRIVILEGE ->
-          exists(ObjectClass.TABLESPACE, object(arguments))
-              ? privilege(arguments, "CREATE", false, 0)
-              : null;
+          exists(ObjectClass.TABLESPACE, object(arguments)) ? tablespacePrivilege(arguments) : null;
       case SERVER_PRIVILEGE -> absent("server", object(arguments));
       case WRAPPER_PRIVILEGE -> absent("foreign-data wrapper", object(arguments));
       case SETTINGS -> rows("pg_settings");
@@ -202,12 +201,25 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
         : null;
   }
 
+  private boolean tablespacePrivilege(List<Object> arguments) {
+    Descriptor found =
+        object(arguments) instanceof Long oid
+            ? catalog().find(oid.intValue())
+            : catalog().tablespaces().named((String) object(arguments));
+    boolean superuser = privilege(arguments, "CREATE", false, 0);
+    if (superuser || found == null) {
+      return superuser;
+    }
+    Authority user = user(arguments);
+    return user.mayGrant(RoleDescriptor.Privilege.CREATE, found.id(), AclEntry.WHOLE)
+        || privilege(arguments, "CREATE", user.may(RoleDescriptor.Privilege.CREATE, found.id()), 0);
+  }
+
   /// Answers for a kind of object that has one privilege, which cannot be granted or revoked.
   ///
   /// @param object the id by which its owner is known; 0 for a built-in one
   private boolean privilege(List<Object> arguments, String only, boolean ofPublic, int object) {
-    Authority user =
-        arguments.size() == 2 ? Authority.of(catalog(), session) : authority(arguments.getFirst());
+    Authority user = user(arguments);
     boolean held = user.isSuperuser() || (object != 0 && user.owns(object));
     for (String asked : ((String) arguments.getLast()).split(",", -1)) {
       boolean plain = asked.strip().equalsIgnoreCase(only);
@@ -219,6 +231,12 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
       held |= plain && ofPublic;
     }
     return held;
+  }
+
+  private Authority user(List<Object> arguments) {
+    return arguments.size() == 2
+        ? Authority.of(catalog(), session)
+        : authority(arguments.getFirst());
   }
 
   private Authority authority(Object role) {

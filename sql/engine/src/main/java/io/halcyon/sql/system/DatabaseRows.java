@@ -2,10 +2,12 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ final class DatabaseRows {
               .set("datistemplate", false)
               .set("datallowconn", database.allowsConnections())
               .set("datconnlimit", -1)
-              .set("dattablespace", PgServer.TABLESPACE)
+              .set("dattablespace", PgTablespaces.oid(database))
               .set("datcollate", "C")
               .set("datctype", "C.UTF-8")
               .set("datacl", Rights.granted(database, catalog, session));
@@ -67,13 +69,15 @@ final class DatabaseRows {
   }
 
   static void comments(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (DatabaseDescriptor database : catalog.databases()) {
-      if (database.comment() != null) {
+    List<Descriptor> shared = new ArrayList<>(catalog.databases());
+    shared.addAll(catalog.tablespaces().all());
+    for (Descriptor object : shared) {
+      if (object.comment() != null) {
         var _ =
             rows.next()
-                .set("objoid", database.id())
-                .set("classoid", PgServer.catalogOf(database))
-                .set("description", database.comment());
+                .set("objoid", object.id())
+                .set("classoid", PgServer.catalogOf(object))
+                .set("description", object.comment());
       }
     }
   }

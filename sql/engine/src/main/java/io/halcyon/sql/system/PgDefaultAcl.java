@@ -66,6 +66,7 @@ final class PgDefaultAcl {
       case SEQUENCES -> "S";
       case SCHEMAS -> "n";
       case DATABASES -> "d";
+      case TABLESPACES -> "t";
       case FUNCTIONS -> "f";
     };
   }

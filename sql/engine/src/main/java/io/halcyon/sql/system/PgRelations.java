@@ -122,6 +122,7 @@ final class PgRelations {
     TableStatistics known = session.services().statistics(table.id());
     var _ =
         rows.set("relam", HEAP)
+            .set("reltablespace", PgTablespaces.oid(table, catalog))
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             .set("relispopulated", view == null || view.populated())
             .set("relrowsecurity", table.security().enabled())
@@ -136,6 +137,7 @@ final class PgRelations {
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
           rows.set("relam", methodOf(index))
+              .set("reltablespace", PgTablespaces.oid(table, catalog))
               .set(
                   "reltuples",
                   known == null || index.predicate() != null ? -1.0 : (double) (float) known.rows())

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
 import java.util.List;
@@ -25,7 +26,6 @@ final class PgServer {
 
   static final long INFORMATION_SCHEMA = 13_000;
   private static final long TRIGGERS = 2620;
-  static final long TABLESPACE = 1663;
 
   private PgServer() {}
 
@@ -35,13 +35,7 @@ final class PgServer {
         SystemTable.of("pg_catalog.pg_database", DatabaseRows::databases),
         SystemTable.of("pg_catalog.pg_db_role_setting", DatabaseRows::settings),
         SystemTable.of("pg_catalog.pg_shdescription", DatabaseRows::comments),
-        SystemTable.of(
-            "pg_catalog.pg_tablespace",
-            (_, _, rows) ->
-                rows.next()
-                    .set("oid", TABLESPACE)
-                    .set("spcname", "pg_default")
-                    .set("spcowner", OWNER)),
+        SystemTable.of("pg_catalog.pg_tablespace", PgTablespaces::rows),
         SystemTable.of("pg_catalog.pg_authid", RoleRows::secrets),
         SystemTable.of("pg_catalog.pg_roles", RoleRows::roles),
         SystemTable.of("pg_catalog.pg_user", RoleRows::users),
@@ -102,7 +96,8 @@ final class PgServer {
       comment(rows, extension.oid(), ObjectClass.EXTENSION.oid(), 0, extension.comment());
     }
     for (Descriptor descriptor : catalog.all()) {
-      if (!(descriptor instanceof DatabaseDescriptor)) {
+      if (!(descriptor instanceof DatabaseDescriptor
+          || descriptor instanceof TablespaceDescriptor)) {
         comment(rows, descriptor.id(), catalogOf(descriptor), 0, descriptor.comment());
       }
       if (descriptor instanceof Relation relation) {
@@ -131,6 +126,7 @@ final class PgServer {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;
       case DatabaseDescriptor _ -> 1262;
+      case TablespaceDescriptor _ -> PgTablespaces.CATALOG;
       case FunctionDescriptor _ -> 1255;
       case OwnType _ -> 1247;
       case CollationDescriptor _ -> PgCollations.CATALOG;

@@ -30,6 +30,7 @@ record PgSharedDependencies(CatalogSnapshot catalog, SessionContext session, Sys
 
   private void fill() {
     objects(DATABASE, "datdba", "datacl");
+    objects(ObjectClass.TABLESPACE, "spcowner", "spcacl");
     objects(SCHEMA, "nspowner", "nspacl");
     objects(RELATION, "relowner", "relacl");
     objects(TYPE, "typowner", "typacl");
@@ -78,7 +79,11 @@ record PgSharedDependencies(CatalogSnapshot catalog, SessionContext session, Sys
     if (role >= CatalogSnapshot.FIRST_USER_ID) {
       var _ =
           rows.next()
-              .set("dbid", object.kind() == DATABASE ? 0 : catalog.database().id())
+              .set(
+                  "dbid",
+                  (object.kind() == DATABASE || object.kind() == ObjectClass.TABLESPACE)
+                      ? 0
+                      : catalog.database().id())
               .set("classid", object.kind().oid())
               .set("objid", object.id())
               .set("objsubid", object.column())

@@ -43,6 +43,7 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(table.schema()))
                 .set("tablename", table.name())
+                .set("tablespace", PgTablespaces.name(table, catalog))
                 .set("tableowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
                 .set("hastriggers", keys || !table.triggers().isEmpty())
@@ -61,6 +62,7 @@ final class PgViews {
               rows.next()
                   .set("schemaname", catalog.schemaName(table.schema()))
                   .set("tablename", table.name())
+                  .set("tablespace", PgTablespaces.name(table, catalog))
                   .set("indexname", index.name())
                   .set("indexdef", SystemTexts.index(index.id(), 0, session.searchPath(), catalog));
         }
@@ -96,6 +98,7 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(table.schema()))
                 .set("matviewname", table.name())
+                .set("tablespace", PgTablespaces.name(table, catalog))
                 .set("matviewowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
                 .set("ispopulated", table.materialized().populated())

@@ -23,6 +23,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
@@ -241,6 +242,7 @@ public final class SystemTexts {
         switch (system) {
           case "pg_class" -> found == null || found instanceof Relation;
           case "pg_database" -> found instanceof DatabaseDescriptor;
+          case "pg_tablespace" -> found instanceof TablespaceDescriptor;
           case "pg_proc" -> found instanceof FunctionDescriptor;
           case "pg_collation" -> found instanceof CollationDescriptor;
           case "pg_type" -> found instanceof OwnType;

@@ -4,6 +4,7 @@ import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
 /// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
-/// writes one record for their table instead. Records expire. Owned by the session's thread.
+/// writes one record for their table instead. Records expire, and are stored in their table's
+/// placement group. Owned by the session's thread.
 public final class MovedRows {
   /// As long as a statement may read by default.
   private static final Duration LIFE = Duration.ofDays(1);
@@ -102,9 +104,9 @@ public final class MovedRows {
     return moves;
   }
 
-  /// Returns the keys of all records.
-  public static KeyRange all() {
-    return KeyRange.of(CatalogIndex.MOVED_ROWS.key().toBytes());
+  /// Returns the keys of all records in a placement group.
+  public static KeyRange all(int group) {
+    return KeyRange.of(CatalogIndex.MOVED_ROWS.keyIn(group).toBytes());
   }
 
   /// Replaces records, which hold primary keys, with one for each of their tables. A statement that
@@ -118,7 +120,7 @@ public final class MovedRows {
       int table =
           (Integer)
               Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
-      byte[] ofTable = key(table, new byte[0]);
+      byte[] ofTable = key(StoredKey.group(key), table, new byte[0]);
       if (!Arrays.equals(key, ofTable)) {
         transaction.delete(key);
         transaction.putFor(ofTable, moves.value(new byte[0]), LIFE);
@@ -137,18 +139,18 @@ public final class MovedRows {
   }
 
   private static byte[] key(TableDescriptor table, byte[] row) {
-    return key(table.id(), row);
+    return key(table.group(), table.id(), row);
   }
 
   /// A primary key may be as long as a key can be, so it is hashed.
-  private static byte[] key(int table, byte[] row) {
+  private static byte[] key(int group, int table, byte[] row) {
     ByteBuffer hash;
     try {
       hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(row));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
-    KeyEncoder key = CatalogIndex.MOVED_ROWS.key();
+    KeyEncoder key = CatalogIndex.MOVED_ROWS.keyIn(group);
     int prefix = key.length();
     int part = key.appendInt4(table, KeyOrder.ASC_NULLS_LAST).length() - prefix;
     return key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -231,6 +232,11 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         .flatMap(column -> Stream.of(column.type(), column.domain()))
         .flatMap(oid -> Stream.ofNullable(committed.definitionOf(oid)))
         .forEach(type -> ids.add(type.id()));
+    // The statement's tablespace may have been dropped and created again.
+    TablespaceDescriptor tablespace = catalog.tablespaces().ofGroup(after().group());
+    if (tablespace != null) {
+      digest.update(Integer.toString(tablespace.id()).getBytes(StandardCharsets.UTF_8));
+    }
     for (int id : ids) {
       Descriptor object = committed.find(id);
       if (object != null) {

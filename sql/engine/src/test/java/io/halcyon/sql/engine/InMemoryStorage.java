@@ -56,6 +56,8 @@ final class InMemoryStorage implements Storage {
   private static final int STRIDE = 4_000;
   private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
 
+  private final InMemoryPlacement placement = new InMemoryPlacement();
+
   /// Most rows that several ranges have at once.
   int rangesPage = 10 * PAGE;
 
@@ -186,6 +188,11 @@ final class InMemoryStorage implements Storage {
   @Override
   public synchronized boolean mayHave(byte[] prefix) {
     return !committed.subMap(prefix, StoredKey.prefixEnd(prefix)).isEmpty();
+  }
+
+  @Override
+  public InMemoryPlacement placement() {
+    return placement;
   }
 
   @Override

@@ -120,7 +120,7 @@ class OverlappingChangesTest {
   /// So that a statement makes the same objects, whether it runs first or second.
   private static void numberFrom(InMemoryStorage storage, int first) {
     for (CatalogIndex counter : List.of(CatalogIndex.NEXT_ID, CatalogIndex.NEXT_NUMBER)) {
-      int next = counter == CatalogIndex.NEXT_ID ? first : (1 << 30) + first;
+      int next = counter == CatalogIndex.NEXT_ID ? first : (1 << 30) + first / 2;
       storage.store(
           counter.key().distributedBy(0, 0).toBytes(),
           ByteBuffer.allocate(Integer.BYTES).putInt(next).array());

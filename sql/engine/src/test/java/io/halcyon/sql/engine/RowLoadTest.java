@@ -183,7 +183,7 @@ class RowLoadTest {
   @Test
   void aDraftIsKeptWhileItsTransactionRenewsIt() {
     try (OwnDrafts drafts = new OwnDrafts(sql.engine)) {
-      drafts.add(StorageNumbers.draft(sql.storage));
+      drafts.add(StorageNumbers.draft(sql.storage, 0));
       for (int i = 0; i < 3; i++) {
         drafts.renew();
         sql.storage.now += HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS - 1);
@@ -218,7 +218,7 @@ class RowLoadTest {
 
   @Test
   void aDraftThatWasGivenUpCannotBeCommitted() {
-    int number = StorageNumbers.draft(sql.storage);
+    int number = StorageNumbers.draft(sql.storage, 0);
     Unused draft = unused().getFirst();
     sql.storage.change(transaction -> StorageNumbers.giveUp(transaction, draft));
     assertThatThrownBy(

@@ -19,6 +19,9 @@ public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
   static final int NEWEST = 15;
 
+  /// From this level on there are tablespaces.
+  public static final int TABLESPACES = 15;
+
   private static final int VECTORS = 14;
   private static final int PARTITIONING = 14;
 
@@ -137,6 +140,9 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
+      case TablespaceDescriptor _ -> TABLESPACES;
+      case TableDescriptor table when table.group() != 0 -> TABLESPACES;
+      case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;
       case TableDescriptor table
           when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
           BUILT_IN_TRIGGERS;

@@ -100,7 +100,8 @@ final class CatalogObjects {
       case OwnType type -> databaseOfSchema(type.schema());
       case CollationDescriptor collation -> databaseOfSchema(collation.schema());
       case FunctionDescriptor function -> databaseOfSchema(function.schema());
-      case RoleDescriptor _, DatabaseDescriptor _ -> CatalogSnapshot.CLUSTER;
+      case RoleDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ ->
+          CatalogSnapshot.CLUSTER;
     };
   }
 

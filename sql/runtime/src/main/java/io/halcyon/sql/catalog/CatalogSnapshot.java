@@ -190,7 +190,7 @@ public final class CatalogSnapshot {
         .toList();
   }
 
-  private <D> List<D> ofKind(Class<D> kind, int database) {
+  <D> List<D> ofKind(Class<D> kind, int database) {
     return only(kind, lookUp(Lookup.KIND, Lookup.hash(database, kind.getName())));
   }
 
@@ -286,6 +286,10 @@ public final class CatalogSnapshot {
 
   public Routines routines() {
     return routines;
+  }
+
+  public Tablespaces tablespaces() {
+    return new Tablespaces(this);
   }
 
   public PartitionTrees partitions() {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} though that is
 ///   not stored
 /// @param collation the default of its texts; null for code points
+/// @param tablespace id of the default one of its tables; 0 for `pg_default`
 public record DatabaseDescriptor(
     int id,
     String name,
@@ -27,7 +28,8 @@ public record DatabaseDescriptor(
     Map<Integer, Map<String, String>> settings,
     boolean impliesPublic,
     @Nullable String comment,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation)
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tablespace)
     implements Descriptor {
   /// PostgreSQL's OID of `postgres`.
   public static final int FIRST_ID = 5;
@@ -40,7 +42,7 @@ public record DatabaseDescriptor(
 
   /// The one that is there without being made, and stays.
   public static final DatabaseDescriptor FIRST =
-      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null);
+      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0);
 
   public DatabaseDescriptor {
     ofEverybody = Set.copyOf(ofEverybody);
@@ -49,7 +51,7 @@ public record DatabaseDescriptor(
 
   /// Returns a new one.
   public static DatabaseDescriptor of(int id, String name) {
-    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null);
+    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0);
   }
 
   /// Returns the error for a name that none has.
@@ -60,17 +62,33 @@ public record DatabaseDescriptor(
 
   public DatabaseDescriptor named(String other) {
     return new DatabaseDescriptor(
-        id, other, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation);
+        id,
+        other,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace);
   }
 
   public DatabaseDescriptor allowingConnections(boolean allows) {
     return new DatabaseDescriptor(
-        id, name, allows, ofEverybody, settings, impliesPublic, comment, collation);
+        id, name, allows, ofEverybody, settings, impliesPublic, comment, collation, tablespace);
   }
 
   public DatabaseDescriptor grantingEverybody(Set<Privilege> allowed) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, allowed, settings, impliesPublic, comment, collation);
+        id,
+        name,
+        allowsConnections,
+        allowed,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace);
   }
 
   /// Returns the settings that are for a role by itself.
@@ -83,21 +101,50 @@ public record DatabaseDescriptor(
     all.put(role.id(), Map.copyOf(values));
     all.values().removeIf(Map::isEmpty);
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, all, impliesPublic, comment, collation);
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        all,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace);
   }
 
   public DatabaseDescriptor withoutImpliedPublic() {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, false, comment, collation);
+        id, name, allowsConnections, ofEverybody, settings, false, comment, collation, tablespace);
   }
 
   public DatabaseDescriptor commented(@Nullable String text) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, impliesPublic, text, collation);
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        text,
+        collation,
+        tablespace);
   }
 
   public DatabaseDescriptor collated(@Nullable Collation by) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, by);
+        id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, by, tablespace);
+  }
+
+  public DatabaseDescriptor inTablespace(int other) {
+    return new DatabaseDescriptor(
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        other);
   }
 }

@@ -42,6 +42,8 @@ public record DefaultPrivilege(
     SCHEMAS,
     /// There are no default privileges on these.
     DATABASES,
+    /// Nor on these.
+    TABLESPACES,
     /// Procedures, too.
     FUNCTIONS;
 
@@ -52,6 +54,7 @@ public record DefaultPrivilege(
         case SEQUENCES -> EnumSet.of(Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE);
         case SCHEMAS -> EnumSet.of(Privilege.USAGE, Privilege.CREATE);
         case DATABASES -> EnumSet.of(Privilege.CREATE, Privilege.TEMPORARY, Privilege.CONNECT);
+        case TABLESPACES -> EnumSet.of(Privilege.CREATE);
         case FUNCTIONS -> EnumSet.of(Privilege.EXECUTE);
       };
     }
@@ -61,6 +64,7 @@ public record DefaultPrivilege(
       return switch (object) {
         case SequenceDescriptor _ -> SEQUENCES;
         case DatabaseDescriptor _ -> DATABASES;
+        case TablespaceDescriptor _ -> TABLESPACES;
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
         case FunctionDescriptor _ -> FUNCTIONS;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = DatabaseDescriptor.class, name = "database"),
+  @JsonSubTypes.Type(value = TablespaceDescriptor.class, name = "tablespace"),
   @JsonSubTypes.Type(value = SchemaDescriptor.class, name = "schema"),
   @JsonSubTypes.Type(value = TableDescriptor.class, name = "table"),
   @JsonSubTypes.Type(value = ViewDescriptor.class, name = "view"),
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface Descriptor
     permits DatabaseDescriptor,
+        TablespaceDescriptor,
         SchemaDescriptor,
         TableDescriptor,
         ViewDescriptor,

@@ -6,10 +6,11 @@ import java.util.List;
 /// A name in its namespace.
 ///
 /// @param within the id of a schema or a database; the negated id of a schema for functions; or
-///   {@link #ROLES} or {@link #DATABASES}
+///   {@link #ROLES}, {@link #DATABASES} or {@link #TABLESPACES}
 public record ObjectName(int within, String name) {
   static final int ROLES = -1;
   static final int DATABASES = -2;
+  static final int TABLESPACES = -3;
 
   static int within(Descriptor object) {
     return switch (object) {
@@ -19,6 +20,7 @@ public record ObjectName(int within, String name) {
       case FunctionDescriptor function -> -function.schema();
       case RoleDescriptor _ -> ROLES;
       case DatabaseDescriptor _ -> DATABASES;
+      case TablespaceDescriptor _ -> TABLESPACES;
       case SchemaDescriptor schema -> schema.database();
     };
   }

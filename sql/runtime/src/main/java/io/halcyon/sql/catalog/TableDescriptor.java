@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.type.SqlType;
@@ -341,6 +342,11 @@ public record TableDescriptor(
     draft.triggers = Lists.map(triggers, each -> each.with(each.name(), each.enabled(), null));
     draft.security = security.changing(policy -> policy.named(policy.name(), null));
     return draft.done();
+  }
+
+  /// Returns the placement group of its rows and indexes; 0 unless it is pinned.
+  public int group() {
+    return StoredKey.groupOf(storage);
   }
 
   public boolean partitioned() {

@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// What `ANALYZE` has found of a table.
@@ -9,5 +11,19 @@ import java.util.Map;
 public record TableStatistics(long rows, Map<Integer, ColumnStatistics> columns) {
   public TableStatistics {
     columns = Map.copyOf(columns);
+  }
+
+  /// Returns the counts alone, without common values and histograms.
+  public TableStatistics withoutValues() {
+    Map<Integer, ColumnStatistics> counts = new HashMap<>(columns);
+    counts.replaceAll((_, column) ->
+        new ColumnStatistics(
+            column.type(),
+            column.nullFraction(),
+            column.distinct(),
+            List.of(),
+            List.of(),
+            List.of()));
+    return new TableStatistics(rows, counts);
   }
 }

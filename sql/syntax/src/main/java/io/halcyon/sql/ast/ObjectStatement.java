@@ -28,6 +28,17 @@ public sealed interface ObjectStatement extends Statement {
   record DropDatabase(Position at, boolean ifExists, String name, boolean force)
       implements ObjectStatement {}
 
+  /// `CREATE TABLESPACE`.
+  ///
+  /// @param location empty if none is written
+  record CreateTablespace(
+      Position at, String name, @Nullable RoleSpec owner, String location, List<Option> options)
+      implements ObjectStatement {}
+
+  /// `ALTER TABLESPACE` with `SET` or `RESET`.
+  record AlterTablespace(Position at, String name, boolean reset, List<Option> options)
+      implements ObjectStatement {}
+
   /// `CREATE EXTENSION`.
   record CreateExtension(Position at, boolean ifNotExists, String name, List<Option> options)
       implements ObjectStatement {}

@@ -37,6 +37,7 @@ final class CreateParser {
       case "unique", "index" -> new RelationParser(grammar).createIndex(at);
       case "schema" -> new DatabaseParser(grammar).createSchema(at);
       case "database" -> new DatabaseParser(grammar).create(at);
+      case "tablespace" -> new TablespaceParser(grammar).create(at);
       case "extension" -> new DatabaseParser(grammar).createExtension(at);
       case "role", "group" -> new RoleParser(grammar).create(at);
       case "user" ->

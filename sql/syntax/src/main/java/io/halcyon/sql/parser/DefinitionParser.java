@@ -57,7 +57,6 @@ final class DefinitionParser {
       case "publication" -> new PublicationParser(grammar).createPublication();
       case "subscription" -> new PublicationParser(grammar).createSubscription();
       case "statistics" -> statistics();
-      case "tablespace" -> tablespace();
       case "text" -> textSearch();
       case "foreign" -> new ForeignParser(grammar).createForeign();
       case "server" -> new ForeignParser(grammar).createServer();
@@ -351,20 +350,6 @@ final class DefinitionParser {
     cursor.expect("from");
     grammar.tables.list();
     return "STATISTICS";
-  }
-
-  private String tablespace() {
-    cursor.expect("tablespace");
-    var _ = names.columnId();
-    if (cursor.accept("owner")) {
-      names.role();
-    }
-    cursor.expect("location");
-    var _ = names.string();
-    if (cursor.accept("with")) {
-      options.storageOptions();
-    }
-    return "TABLESPACE";
   }
 
   private String textSearch() {

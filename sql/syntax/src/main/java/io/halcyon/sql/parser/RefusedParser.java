@@ -70,12 +70,6 @@ final class RefusedParser {
         cursor.expect("set", "statistics");
         names.signedInteger();
       }
-      case TABLESPACE -> {
-        if (!cursor.accept("reset")) {
-          cursor.expect("set");
-        }
-        options.storageOptions();
-      }
       case TEXT_SEARCH_DICTIONARY -> options.definition();
       case TEXT_SEARCH_CONFIGURATION -> textSearchMapping();
       default -> throw cursor.unexpected();

@@ -42,6 +42,11 @@ final class ObjectPrinter {
         out.raw("DROP DATABASE ").when(database.ifExists(), "IF EXISTS ");
         out.name(database.name()).when(database.force(), " WITH (FORCE)");
       }
+      case ObjectStatement.CreateTablespace tablespace -> createTablespace(tablespace);
+      case ObjectStatement.AlterTablespace alter -> {
+        out.name("ALTER TABLESPACE ", alter.name());
+        options.assigned(alter.reset() ? " RESET (" : " SET (", alter.options());
+      }
       case ObjectStatement.CreateExtension extension -> {
         out.raw("CREATE EXTENSION ").when(extension.ifNotExists(), "IF NOT EXISTS ");
         out.name(extension.name());
@@ -109,6 +114,15 @@ final class ObjectPrinter {
       out.raw(" ");
       statements.accept(element);
     }
+  }
+
+  private void createTablespace(ObjectStatement.CreateTablespace tablespace) {
+    out.name("CREATE TABLESPACE ", tablespace.name());
+    if (tablespace.owner() != null) {
+      out.raw(" OWNER ").role(tablespace.owner());
+    }
+    out.raw(" LOCATION ").string(tablespace.location());
+    options.assigned(" WITH (", tablespace.options());
   }
 
   private void textOrNull(@Nullable String text) {

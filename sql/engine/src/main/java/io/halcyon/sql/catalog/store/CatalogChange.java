@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.ObjectName;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,11 @@ final class CatalogChange {
   /// @throws SqlError 40001, with what is in the way
   void requireIndependentOf(CatalogChange first, Predicate<Integer> written) {
     for (CatalogChange change : List.of(first, this)) {
+      for (TablespaceDescriptor tablespace : change.before.tablespaces().all()) {
+        if (change.touches(tablespace.id())) {
+          throw lost("One of the transactions changes tablespace \"%s\".", tablespace.name());
+        }
+      }
       Descriptor role = change.globalRoleChange();
       if (role != null) {
         throw lost(

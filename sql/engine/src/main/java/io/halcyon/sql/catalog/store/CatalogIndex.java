@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.StoredKey;
 
 /// The indexes of the catalog's table: all kinds of keys that are stored beside the catalog. They
 /// are listed in one place because whoever scans one takes all its keys for its own.
@@ -58,5 +59,12 @@ public enum CatalogIndex {
   /// Begins a key of it.
   public KeyEncoder key() {
     return new KeyEncoder().tablePrefix(TABLE, number);
+  }
+
+  /// Begins a key of it that is stored in a placement group, because it reveals pinned values.
+  public KeyEncoder keyIn(int group) {
+    return group == 0
+        ? key()
+        : new KeyEncoder().tablePrefix(StoredKey.firstStorageId(group), number);
   }
 }

@@ -136,10 +136,14 @@ public final class CatalogStore {
 
   /// Takes numbers of a counter, and returns the first of them.
   static int count(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
-    byte[] value = locked(transaction, single(counter));
+    return count(transaction, single(counter), start, count);
+  }
+
+  static int count(StorageTransaction transaction, byte[] counter, int start, int count) {
+    byte[] value = locked(transaction, counter);
     int first = value == null ? start : ByteBuffer.wrap(value).getInt();
     byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();
-    transaction.put(single(counter), next);
+    transaction.put(counter, next);
     return first;
   }
 

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -126,7 +127,7 @@ public final class Concerned {
         case null -> {
           // It is gone.
         }
-        case TableDescriptor _, DatabaseDescriptor _ -> reached.add(id);
+        case TableDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ -> reached.add(id);
         case ViewDescriptor view -> {
           List<Descriptor> sources = sources(view, after);
           sources.forEach(source -> reached.add(source.id()));

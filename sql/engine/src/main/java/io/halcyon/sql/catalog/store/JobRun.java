@@ -24,7 +24,8 @@ public record JobRun(
   /// `next` came to, as those were at `rowsAt`.
   ///
   /// @param work a digest of what is done with the rows
-  /// @param next the first key that is still to be read; null if none is
+  /// @param next the first key that is still to be read; null if none is. See {@link
+  ///   CheckpointKeys}
   /// @param rows how many are done
   /// @param rowsExpected of the whole table, by its statistics; 0 if there are none
   public record Checkpoint(

@@ -1,8 +1,11 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -57,6 +60,18 @@ public final class SavedCatalog {
     CatalogRows row = new CatalogRows(null);
     row.add(value);
     return row.objects().stream().findAny();
+  }
+
+  /// Returns it with tablespaces that any node may store.
+  public SavedCatalog withoutPlacement() {
+    return new SavedCatalog(
+        Lists.map(
+            objects,
+            each ->
+                each instanceof TablespaceDescriptor tablespace
+                    ? tablespace.with(PlacementOptions.NONE)
+                    : each),
+        nextId);
   }
 
   public CatalogSnapshot snapshot() {

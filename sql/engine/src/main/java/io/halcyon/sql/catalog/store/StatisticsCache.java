@@ -8,7 +8,7 @@ import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /// This process's copy of all statistics. It is read again in the background when it is asked and
 /// the copy is old, so what another process has analyzed is known here a little later. Thread-safe.
+///
+/// The values of a pinned table are read on their own when the table is first asked for, so an
+/// unavailable placement group delays no other table's statistics.
 public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
   private static final Duration KEPT = Duration.ofSeconds(60);
@@ -29,10 +32,25 @@ public final class StatisticsCache implements KnownStatistics {
   private final Storage storage;
   private final PhysicalClock clock;
   private final AtomicBoolean reading = new AtomicBoolean();
-  private volatile Map<Long, TableStatistics> known = new ConcurrentHashMap<>();
+  private final Set<Entry> failed = ConcurrentHashMap.newKeySet();
+  private volatile Map<Long, Entry> known = new ConcurrentHashMap<>();
   // Guarded by this.
   private long version;
   private volatile long readAgainNanos;
+
+  private static final class Entry {
+    private final StatisticsStore.Loaded loaded;
+    private final AtomicBoolean valuesDue;
+    private volatile TableStatistics current;
+
+    /// @param previous serves until the values of a pinned table have been read
+    Entry(StatisticsStore.Loaded loaded, @Nullable Entry previous) {
+      this.loaded = loaded;
+      this.valuesDue = new AtomicBoolean(loaded.valuesAt() != 0);
+      this.current =
+          loaded.valuesAt() == 0 || previous == null ? loaded.statistics() : previous.current;
+    }
+  }
 
   public StatisticsCache(Storage storage, PhysicalClock clock) {
     this.storage = storage;
@@ -46,10 +64,39 @@ public final class StatisticsCache implements KnownStatistics {
     if (clock.monotonicNanos() - readAgainNanos >= 0 && reading.compareAndSet(false, true)) {
       Thread.ofVirtual().name("halcyon-sql-statistics").start(this::readInBackground);
     }
-    return known.get(table);
+    Entry entry = known.get(table);
+    if (entry == null) {
+      return null;
+    }
+    if (entry.valuesDue.get() && entry.valuesDue.getAndSet(false)) {
+      Thread.ofVirtual().name("halcyon-sql-statistics").start(() -> readValues(entry));
+    }
+    return entry.current;
+  }
+
+  /// Reads the values of a table now, if it is pinned.
+  public void readValues(long table) {
+    Entry entry = known.get(table);
+    if (entry != null && entry.loaded.valuesAt() != 0) {
+      entry.valuesDue.set(false);
+      readValues(entry);
+    }
+  }
+
+  private void readValues(Entry entry) {
+    try {
+      entry.current = storage.look(now -> StatisticsStore.loadPinned(now, entry.loaded));
+    } catch (HalcyonException | SqlError e) {
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics of a pinned table");
+      failed.add(entry);
+    }
   }
 
   private void readInBackground() {
+    for (Entry entry : Set.copyOf(failed)) {
+      failed.remove(entry);
+      entry.valuesDue.set(true);
+    }
     try {
       read();
     } catch (HalcyonException | SqlError e) {
@@ -71,11 +118,14 @@ public final class StatisticsCache implements KnownStatistics {
     Set<Long> changed =
         version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);
     if (changed == null || changed.size() > 1 + known.size() / TABLES_PER_PAGE) {
-      known = new ConcurrentHashMap<>(StatisticsStore.load(transaction));
+      Map<Long, Entry> all = new ConcurrentHashMap<>();
+      StatisticsStore.load(transaction)
+          .forEach((table, read) -> all.put(table, new Entry(read, known.get(table))));
+      known = all;
     } else {
       for (long table : changed) {
-        TableStatistics read = StatisticsStore.load(transaction, table);
-        known.compute(table, (_, _) -> read);
+        StatisticsStore.Loaded read = StatisticsStore.load(transaction, table);
+        known.compute(table, (_, previous) -> read == null ? null : new Entry(read, previous));
       }
     }
     return now;
@@ -83,6 +133,8 @@ public final class StatisticsCache implements KnownStatistics {
 
   /// Returns all that is known, by the tables' ids.
   public Map<Long, TableStatistics> all() {
-    return Collections.unmodifiableMap(known);
+    Map<Long, TableStatistics> all = new HashMap<>();
+    known.forEach((table, entry) -> all.put(table, entry.current));
+    return all;
   }
 }

@@ -1,14 +1,19 @@
 package io.halcyon.sql.catalog.store;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -27,6 +32,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// How statistics are stored: beside the catalog, on its shard, but under keys of their own, which
@@ -36,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// Keys: `table 1 | index 7 | table (4) | column (4)`, with JSON; column 0, which there is not,
 /// stands for the table. Values are texts. `table 1 | index 21` has the version (8) of their {@link
 /// ChangeLog}. Stateless.
+///
+/// The values of a pinned table are left out there. Its columns are stored again, whole, under
+/// `table's storage | auxiliary index | column (4)`.
 public final class StatisticsStore {
   static final ChangeLog LOG = new ChangeLog(CatalogIndex.STATISTICS_LOG);
 
@@ -52,6 +62,7 @@ public final class StatisticsStore {
   ///
   /// @param rows of the table
   /// @param type OID of the column's type; 0 for the table
+  /// @param valuesAt the storage number of a pinned table; 0 for columns and other tables
   record Stored(
       int table,
       int column,
@@ -61,15 +72,21 @@ public final class StatisticsStore {
       double distinct,
       List<String> mostCommon,
       List<Double> frequencies,
-      List<String> histogram) {}
+      List<String> histogram,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int valuesAt) {}
+
+  /// What the catalog's shard has of a table.
+  ///
+  /// @param valuesAt see {@link #loadPinned}; 0 if there is no more
+  record Loaded(TableStatistics statistics, int valuesAt) {}
 
   /// Returns the statistics of all tables, also of such as are no more.
-  public static Map<Long, TableStatistics> load(StorageTransaction transaction) {
+  static Map<Long, Loaded> load(StorageTransaction transaction) {
     return load(transaction, CatalogIndex.STATISTICS.key().toBytes());
   }
 
   /// Returns the statistics of one table; null if it has none.
-  static @Nullable TableStatistics load(StorageTransaction transaction, long table) {
+  static @Nullable Loaded load(StorageTransaction transaction, long table) {
     return load(
             transaction,
             CatalogIndex.STATISTICS
@@ -132,8 +149,8 @@ public final class StatisticsStore {
     }
   }
 
-  private static Map<Long, TableStatistics> load(StorageTransaction transaction, byte[] prefix) {
-    Map<Long, Long> rows = new HashMap<>();
+  private static Map<Long, Loaded> load(StorageTransaction transaction, byte[] prefix) {
+    Map<Long, Stored> tables = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
     PrefixScan.forEach(
         transaction,
@@ -141,45 +158,120 @@ public final class StatisticsStore {
         (_, value) -> {
           Stored stored = parse(value);
           if (stored.column() == OF_TABLE) {
-            rows.put((long) stored.table(), stored.rows());
+            tables.put((long) stored.table(), stored);
           } else {
             columns
                 .computeIfAbsent((long) stored.table(), _ -> new HashMap<>())
                 .put(stored.column(), column(stored));
           }
         });
-    Map<Long, TableStatistics> all = new HashMap<>();
-    rows.forEach((table, count) ->
-        all.put(table, new TableStatistics(count, columns.getOrDefault(table, Map.of()))));
+    Map<Long, Loaded> all = new HashMap<>();
+    tables.forEach((id, table) ->
+        all.put(
+            id,
+            new Loaded(
+                new TableStatistics(table.rows(), columns.getOrDefault(id, Map.of())),
+                table.valuesAt())));
     return all;
   }
 
-  /// Writes the statistics of a table; those of columns that are not among them stay.
-  public static void write(StorageTransaction transaction, int table, TableStatistics statistics) {
-    transaction.put(
-        key(table, OF_TABLE),
-        format(
-            new Stored(
-                table, OF_TABLE, statistics.rows(), 0, 0, 0, List.of(), List.of(), List.of())));
-    statistics
-        .columns()
-        .forEach((id, column) ->
-            transaction.put(
-                key(table, id),
-                format(
-                    new Stored(
-                        table,
-                        id,
-                        statistics.rows(),
-                        storedType(column.type()).oid(),
-                        column.nullFraction(),
-                        column.distinct(),
-                        texts(column.type(), column.mostCommon()),
-                        column.frequencies(),
-                        texts(column.type(), column.histogram())))));
+  /// Returns the statistics of a pinned table with their values.
+  static TableStatistics loadPinned(StorageTransaction transaction, Loaded table) {
+    Map<Integer, ColumnStatistics> columns = new HashMap<>(table.statistics().columns());
+    for (byte[] value :
+        transaction.peek(
+            columns.keySet().stream().map(id -> pinnedKey(table.valuesAt(), id)).toList())) {
+      if (value != null) {
+        Stored stored = parse(value);
+        columns.put(stored.column(), column(stored));
+      }
+    }
+    return new TableStatistics(table.statistics().rows(), columns);
   }
 
-  /// Removes the statistics of a table.
+  /// Writes the statistics of a table; those of columns that are not among them stay.
+  public static void write(
+      StorageTransaction transaction, TableDescriptor table, TableStatistics statistics) {
+    int valuesAt = table.group() == 0 ? 0 : table.storage();
+    long rows = statistics.rows();
+    transaction.put(
+        key(table.id(), OF_TABLE),
+        format(
+            new Stored(
+                table.id(), OF_TABLE, rows, 0, 0, 0, List.of(), List.of(), List.of(), valuesAt)));
+    (valuesAt == 0 ? statistics : statistics.withoutValues())
+        .columns()
+        .forEach((id, column) ->
+            transaction.put(key(table.id(), id), format(stored(table, id, rows, column))));
+    if (valuesAt != 0) {
+      statistics
+          .columns()
+          .forEach((id, column) ->
+              transaction.put(pinnedKey(valuesAt, id), format(stored(table, id, rows, column))));
+    }
+  }
+
+  private static Stored stored(TableDescriptor table, int id, long rows, ColumnStatistics column) {
+    return new Stored(
+        table.id(),
+        id,
+        rows,
+        storedType(column.type()).oid(),
+        column.nullFraction(),
+        column.distinct(),
+        texts(column.type(), column.mostCommon()),
+        column.frequencies(),
+        texts(column.type(), column.histogram()),
+        0);
+  }
+
+  /// Removes the statistics of the tables that a transaction moves to another placement group, and
+  /// of their ancestors. Returns the ids of all these.
+  public static Set<Integer> removeOfMoved(
+      StorageTransaction transaction, CatalogSnapshot before, CatalogSnapshot after) {
+    Map<Integer, TableDescriptor> stale = new HashMap<>();
+    for (int id :
+        before.tablespaces().all().isEmpty() && after.tablespaces().all().isEmpty()
+            ? List.<Integer>of()
+            : before.changedIds(after)) {
+      if (before.find(id) instanceof TableDescriptor was
+          && after.find(id) instanceof TableDescriptor is
+          && was.group() != is.group()) {
+        before.partitions().withAncestors(was).forEach(each -> stale.put(each.id(), each));
+      }
+    }
+    if (!stale.isEmpty()) {
+      logChange(
+          transaction,
+          CatalogLevel.TABLESPACES,
+          stale.keySet().stream().map(Integer::longValue).toList());
+      stale
+          .values()
+          .forEach(
+              table -> delete(transaction, table, IntStream.range(OF_TABLE, table.nextColumn())));
+    }
+    return stale.keySet();
+  }
+
+  public static void removeOfDroppedColumns(StorageTransaction transaction, TableDescriptor table) {
+    Set<Integer> kept = Set.copyOf(Lists.map(table.columns(), ColumnDescriptor::id));
+    delete(
+        transaction,
+        table,
+        IntStream.range(1, table.nextColumn()).filter(id -> !kept.contains(id)));
+  }
+
+  private static void delete(
+      StorageTransaction transaction, TableDescriptor table, IntStream columns) {
+    columns.forEach(column -> {
+      transaction.delete(key(table.id(), column));
+      if (table.group() != 0) {
+        transaction.delete(pinnedKey(table.storage(), column));
+      }
+    });
+  }
+
+  /// Removes the statistics of a dropped table. Pinned values go with its rows.
   public static void remove(
       StorageTransaction transaction, long table, TableStatistics statistics) {
     transaction.delete(key((int) table, OF_TABLE));
@@ -227,6 +319,13 @@ public final class StatisticsStore {
     return CatalogIndex.STATISTICS
         .key()
         .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
+        .appendInt4(column, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
+  }
+
+  private static byte[] pinnedKey(int storage, int column) {
+    return StorageNumbers.auxiliaryKey(storage)
         .appendInt4(column, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();

@@ -9,6 +9,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -28,17 +30,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys, beside the catalog: `table 1 | index 8 | number (4) | index (4)`, with `kind (1) |
 /// timestamp (8)`; `table 1 | index 9`, with the next number (4); `table 1 | index 10 | number (4)`
-/// if a draft was given up. Index 0 stands for all of a number. Stateless.
+/// if a draft was given up. Index 0 stands for all of a number. A placement group has its own range
+/// of numbers, with the next one under `table 1 | index 9 | group (4)`. Stateless.
 public final class StorageNumbers {
 
   /// Numbers of tables' objects are below.
-  private static final int FIRST = 1 << 30;
+  static final int FIRST = 1 << 30;
 
   /// For so long a draft is kept after it was made or renewed.
   public static final long LIFETIME_MILLIS = 600_000;
 
   /// Who drops keys does not know when it will commit.
   private static final long UNDATED = Long.MAX_VALUE;
+
+  /// No index of a pinned table has this number or a greater one.
+  public static final int AUXILIARY_INDEX = 0xFFFE;
 
   private static final int PAGE = 500;
   private static final byte DRAFT = 1;
@@ -65,14 +71,16 @@ public final class StorageNumbers {
   }
 
   /// Takes a number in a transaction of its own: whatever becomes of others, nobody else gets it.
-  public static int draft(Storage storage) {
-    return drafts(storage, 1).getFirst();
+  ///
+  /// @param group the placement group of the keys
+  public static int draft(Storage storage, int group) {
+    return drafts(storage, group, 1).getFirst();
   }
 
   /// Takes several numbers likewise.
-  public static List<Integer> drafts(Storage storage, int count) {
+  public static List<Integer> drafts(Storage storage, int group, int count) {
     return storage.transact(transaction -> {
-      int first = take(transaction, count);
+      int first = take(transaction, group, count);
       List<Integer> drafts = IntStream.range(first, first + count).boxed().toList();
       drafts.forEach(
           draft -> transaction.put(key(draft, 0), value(DRAFT, transaction.readTimestamp())));
@@ -83,11 +91,36 @@ public final class StorageNumbers {
   /// Takes a number likewise, for a sequence's position: that is written apart from the transaction
   /// which makes the sequence, and stays if that is rolled back.
   public static int ofPosition(Storage storage) {
-    return storage.transact(transaction -> take(transaction, 1));
+    return storage.transact(transaction -> take(transaction, 0, 1));
   }
 
-  private static int take(StorageTransaction transaction, int count) {
-    return CatalogStore.count(transaction, CatalogIndex.NEXT_NUMBER, FIRST, count);
+  /// Takes a number likewise, for a pinned table: an object id would name no group.
+  public static int pinned(Storage storage, int group) {
+    return storage.transact(transaction -> take(transaction, group, 1));
+  }
+
+  /// The first number of a group is that of {@link CatalogIndex#keyIn}.
+  private static int take(StorageTransaction transaction, int group, int count) {
+    KeyEncoder counter = CatalogIndex.NEXT_NUMBER.key();
+    byte[] key =
+        (group == 0 ? counter : counter.appendInt4(group, KeyOrder.ASC_NULLS_LAST))
+            .distributedBy(0, 0)
+            .toBytes();
+    int first =
+        group == 0
+            ? CatalogStore.count(transaction, key, FIRST, count)
+            : StoredKey.firstStorageId(group) + CatalogStore.count(transaction, key, 1, count);
+    if (StoredKey.groupOf(first + count) != group) {
+      throw new SqlError(
+              SqlState.PROGRAM_LIMIT_EXCEEDED, "the tablespace's storage IDs are exhausted")
+          .withHint("Move the table to a new tablespace.");
+    }
+    return first;
+  }
+
+  /// Begins a key that goes with the rows under a pinned number, but belongs to no index.
+  public static KeyEncoder auxiliaryKey(int number) {
+    return new KeyEncoder().tablePrefix(number, AUXILIARY_INDEX);
   }
 
   /// Keeps a draft for as long again as if it were new.
@@ -142,7 +175,7 @@ public final class StorageNumbers {
   /// fails, now or when it commits.
   public static void publish(StorageTransaction transaction, int number) {
     // The draft itself may be younger than the transaction's snapshot.
-    if (transaction.getValidated(givenUp(number)) != null) {
+    if (isGivenUp(transaction, number)) {
       throw SchemaConflicts.changedMeanwhile();
     }
     transaction.delete(key(number, 0));
@@ -179,6 +212,16 @@ public final class StorageNumbers {
     } else {
       put(transaction, table.storage(), index.number());
     }
+  }
+
+  /// The keys of {@link CatalogIndex#keyIn} are dropped with their tablespace.
+  static void dropGroup(StorageTransaction transaction, int group) {
+    put(transaction, StoredKey.firstStorageId(group), 0);
+  }
+
+  /// A new tablespace has the number of a group whose shards were deleted.
+  static void reuseGroup(StorageTransaction transaction, int group) {
+    transaction.delete(key(StoredKey.firstStorageId(group), 0));
   }
 
   private static void delete(StorageTransaction transaction, int number, int index) {
@@ -232,8 +275,22 @@ public final class StorageNumbers {
       return false;
     }
     transaction.put(key, value(DROPPED, 0));
-    transaction.put(givenUp(draft.number()), new byte[] {DROPPED});
+    markGivenUp(transaction, draft.number());
     return true;
+  }
+
+  /// Gives up a draft that has served its purpose, so that an erasure need not wait for it.
+  static void giveUp(Storage storage, int draft) {
+    var _ = storage.transact(transaction -> giveUp(transaction, new Unused(draft, 0, true, 0)));
+  }
+
+  static void markGivenUp(StorageTransaction transaction, int draft) {
+    transaction.put(givenUp(draft), new byte[] {DROPPED});
+  }
+
+  /// The transaction commits only if the answer still holds.
+  static boolean isGivenUp(StorageTransaction transaction, int draft) {
+    return transaction.getValidated(givenUp(draft)) != null;
   }
 
   /// The keys are removed.

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 ///
 /// @param parts none if the index does not begin with its shard key, or if equal values of that may
 ///   be stored differently
-record Distribution(List<Part> parts) {
+/// @param group the placement group; different ones have no shard in common
+record Distribution(int group, List<Part> parts) {
   /// @param columns of the plan, all of which have this part's value
   record Part(SqlType type, KeyOrder order, Set<Integer> columns) {
     boolean is(BoundExpression key) {
@@ -43,6 +44,7 @@ record Distribution(List<Part> parts) {
             ? index.parts().subList(0, index.partCount())
             : List.of();
     return new Distribution(
+        table.group(),
         Lists.any(
                 key,
                 part ->
@@ -73,12 +75,13 @@ record Distribution(List<Part> parts) {
           .findFirst()
           .ifPresent(found::add);
     }
-    return found.size() == parts.size() ? found : List.of();
+    return group == right.group && found.size() == parts.size() ? found : List.of();
   }
 
   /// Adds the right columns that an inner join makes equal to the shard key.
   Distribution joined(List<JoinKey> keys, int leftWidth) {
     return new Distribution(
+        group,
         Lists.map(
             parts,
             part ->
@@ -96,6 +99,7 @@ record Distribution(List<Part> parts) {
 
   Distribution rearranged(List<Integer> places) {
     return new Distribution(
+        group,
         Lists.map(
             parts,
             part ->

@@ -1,0 +1,53 @@
+package io.halcyon.router.admin;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.ClusterPlacement;
+import java.util.List;
+
+/// The cluster's placement rules as SQL sees them. Thread-safe; blocks.
+public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
+  @Override
+  public List<Rule> rules() {
+    return cluster.list().stream()
+        .map(rule ->
+            new Rule(
+                rule.group(),
+                rule.name(),
+                new PlacementOptions(rule.labels(), rule.leaderZone()),
+                rule.problem()))
+        .toList();
+  }
+
+  @Override
+  public void check(PlacementOptions options) {
+    try {
+      cluster.check(options.labels(), options.leaderZone());
+    } catch (HalcyonException e) {
+      throw translated(e);
+    }
+  }
+
+  @Override
+  public int define(String name, int group, PlacementOptions options) {
+    try {
+      return cluster.define(name, group, options.labels(), options.leaderZone());
+    } catch (HalcyonException e) {
+      throw translated(e);
+    }
+  }
+
+  @Override
+  public void drop(int group) {
+    cluster.drop(group);
+  }
+
+  private static RuntimeException translated(HalcyonException e) {
+    return e.failure() instanceof Failure.Invalid(String detail)
+        ? new SqlError(SqlState.INVALID_PARAMETER_VALUE, detail)
+        : e;
+  }
+}

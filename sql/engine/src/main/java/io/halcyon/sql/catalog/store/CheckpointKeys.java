@@ -1,0 +1,68 @@
+package io.halcyon.sql.catalog.store;
+
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the row keys in a job's checkpoints within the placement group of its table. The stored
+/// checkpoint of a pinned table has, in their place, the key under which they are found.
+///
+/// Keys: `draft | auxiliary index | checkpoint's timestamp (8)`. None is overwritten, so a
+/// checkpoint that is stored again after an ambiguous commit still finds its own. They go with the
+/// draft, which no catalog ever leads to.
+///
+/// @param draft 0 if the table is not pinned
+public record CheckpointKeys(int draft) {
+  public static CheckpointKeys of(Storage storage, int group) {
+    return new CheckpointKeys(group == 0 ? 0 : StorageNumbers.draft(storage, group));
+  }
+
+  /// Returns a checkpoint as a transaction is to store it; null if the draft has expired.
+  public JobRun.@Nullable Checkpoint store(
+      StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
+    byte[] next = checkpoint.next();
+    if (draft == 0 || next == null) {
+      return checkpoint;
+    }
+    if (!StorageNumbers.keep(transaction, draft)) {
+      return null;
+    }
+    byte[] key =
+        StorageNumbers.auxiliaryKey(draft)
+            .appendInt8(checkpoint.draftsAt(), KeyOrder.ASC_NULLS_LAST)
+            .distributedBy(0, 0)
+            .toBytes();
+    transaction.put(key, next);
+    return withNext(checkpoint, key);
+  }
+
+  /// Returns the checkpoint that an earlier owner of the job stored; null if its key has expired.
+  public JobRun.@Nullable Checkpoint load(Storage storage, JobRun.Checkpoint stored) {
+    byte[] key = stored.next();
+    if (draft == 0 || key == null) {
+      return stored;
+    }
+    byte[] next = storage.look(now -> Optional.ofNullable(now.getValidated(key))).orElse(null);
+    return next == null ? null : withNext(stored, next);
+  }
+
+  /// The job has succeeded.
+  public void discard(Storage storage) {
+    if (draft != 0) {
+      StorageNumbers.giveUp(storage, draft);
+    }
+  }
+
+  private static JobRun.Checkpoint withNext(JobRun.Checkpoint old, byte[] next) {
+    return new JobRun.Checkpoint(
+        old.work(),
+        old.drafts(),
+        old.draftsAt(),
+        next,
+        old.rowsAt(),
+        old.rows(),
+        old.rowsExpected());
+  }
+}

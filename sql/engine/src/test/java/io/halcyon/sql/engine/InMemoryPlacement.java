@@ -1,0 +1,59 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.ClusterPlacement;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// The placement rules of a cluster that has nodes in some regions.
+final class InMemoryPlacement implements ClusterPlacement {
+  final Set<String> regions = new HashSet<>(Set.of("eu", "us"));
+
+  /// Whether changes reach the cluster.
+  volatile boolean reachable = true;
+
+  private final Map<Integer, Rule> rules = new ConcurrentSkipListMap<>();
+  private final AtomicInteger lastGroup = new AtomicInteger();
+
+  @Override
+  public List<Rule> rules() {
+    return List.copyOf(rules.values());
+  }
+
+  @Override
+  public void check(PlacementOptions options) {
+    String region = options.labels().get("region");
+    if (region != null && !regions.contains(region)) {
+      throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "no nodes in " + region);
+    }
+  }
+
+  @Override
+  public int define(String name, int group, PlacementOptions options) {
+    requireReachable();
+    check(options);
+    int number = group == 0 ? lastGroup.incrementAndGet() : group;
+    rules.put(number, new Rule(number, name, options, ""));
+    return number;
+  }
+
+  @Override
+  public void drop(int group) {
+    requireReachable();
+    rules.remove(group);
+  }
+
+  private void requireReachable() {
+    if (!reachable) {
+      throw new HalcyonException(new Failure.Unavailable("no system leader"));
+    }
+  }
+}

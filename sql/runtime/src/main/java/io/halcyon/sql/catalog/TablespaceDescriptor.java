@@ -1,0 +1,38 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/// A tablespace: SQL's name for a placement group (docs/internals/tablespaces.md). Tables do not
+/// name it, because their storage numbers contain the group.
+///
+/// @param reservation the draft number under which the group was created
+public record TablespaceDescriptor(
+    int id,
+    String name,
+    int group,
+    int reservation,
+    PlacementOptions options,
+    @Nullable String comment)
+    implements Descriptor {
+  /// The tablespace of group 0, which has no descriptor.
+  public static final String DEFAULT_NAME = "pg_default";
+
+  /// PostgreSQL's OID of it.
+  public static final int DEFAULT_ID = 1663;
+
+  /// Returns the error for a name that none has.
+  public static SqlError missing(String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT, "tablespace \"%s\" does not exist".formatted(name));
+  }
+
+  public TablespaceDescriptor with(PlacementOptions changed) {
+    return new TablespaceDescriptor(id, name, group, reservation, changed, comment);
+  }
+
+  public TablespaceDescriptor commented(@Nullable String text) {
+    return new TablespaceDescriptor(id, name, group, reservation, options, text);
+  }
+}
