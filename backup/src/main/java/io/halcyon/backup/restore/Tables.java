@@ -50,6 +50,7 @@ final class Tables implements AutoCloseable {
             .addAllNames(selection.tables())
             .setDatabase(selection.database())
             .setNewName(selection.newName())
+            .setIgnorePlacement(selection.ignorePlacement())
             .build();
     BeginTablesResponse begun =
         connection.beginTables(BeginTablesRequest.newBuilder().setTables(saved).build());

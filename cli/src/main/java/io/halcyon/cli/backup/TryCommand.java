@@ -75,7 +75,7 @@ final class TryCommand implements Callable<Integer> {
       BackupDirectory backup = newest.of(places.at(place));
       RestoreRun.Request request =
           new RestoreRun.Request(
-              backup, Moments.option(at, spec), KeyRange.ALL, Selection.ALL, false);
+              backup, Moments.option(at, spec), KeyRange.ALL, Selection.TRIAL, false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), PATIENCE)) {

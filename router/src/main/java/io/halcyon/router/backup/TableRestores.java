@@ -86,8 +86,9 @@ public final class TableRestores {
         rows.add(new SavedCatalog.Row(key, record.value()));
       }
     }
+    SavedCatalog saved = SavedCatalog.read(rows);
     return new TableRestore(
-        SavedCatalog.read(rows),
+        tables.getIgnorePlacement() ? saved.withoutPlacement() : saved,
         new RestoreScope(tables.getNamesList(), tables.getDatabase(), tables.getNewName()));
   }
 
