@@ -61,6 +61,12 @@ public final class ClientDatabase implements Database {
   }
 
   @Override
+  public Session pinnedSession(int number) {
+    String name = prefix + "pinned";
+    return rows(number, name, SqlSchema.of(name).pinning(), Lookup.BY_KEY);
+  }
+
+  @Override
   public Session scanningSession(int number) {
     return rows(number, prefix + "scanned", Lookup.BY_SCAN);
   }
@@ -71,7 +77,10 @@ public final class ClientDatabase implements Database {
   }
 
   private Session rows(int number, String name, Lookup lookup) {
-    SqlSchema schema = SqlSchema.of(name);
+    return rows(number, name, SqlSchema.of(name), lookup);
+  }
+
+  private Session rows(int number, String name, SqlSchema schema, Lookup lookup) {
     schemas.add(schema);
     HalcyonClient client = connections.get(number % connections.size());
     return new SqlPairs(
@@ -100,7 +109,8 @@ public final class ClientDatabase implements Database {
   /// @return how many keys there were
   public long erase() {
     HalcyonClient client = connections.getFirst();
-    schemas.forEach(schema -> client.sql().update(schema.removal()));
+    schemas.forEach(
+        schema -> schema.removal().forEach(statement -> client.sql().update(statement)));
     long erased = 0;
     List<Write> batch = new ArrayList<>();
     for (Entry entry : client.scan(Scan.prefix(prefix).keysOnly())) {

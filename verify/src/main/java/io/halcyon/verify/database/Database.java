@@ -12,6 +12,9 @@ public interface Database extends AutoCloseable {
   /// Returns the same over tables of their own, which {@link Tables#reshape} may be done to.
   Session reshapedSession(int number);
 
+  /// Returns the same over pinned partitions, which {@link Tables#reshape} moves.
+  Session pinnedSession(int number);
+
   /// Returns the same over tables of their own, in which a read of several keys scans all rows.
   Session scanningSession(int number);
 

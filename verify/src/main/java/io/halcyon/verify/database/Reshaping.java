@@ -61,11 +61,17 @@ final class Reshaping {
         INSERT INTO @pair SELECT CASE i % 2 WHEN 0 THEN '!' ELSE '~' END || i, i::text
         FROM generate_series(1, $1::integer) i ON CONFLICT DO NOTHING\
         """;
-    translated(() -> sql.update(schema.in(rows), ROWS));
+    translated(() -> sql.update(schema.in(rows), rowCount()));
+  }
+
+  /// Each of two partitions needs enough for a job.
+  private int rowCount() {
+    return schema.pinned() ? ROWS * 3 / 2 : ROWS;
   }
 
   void change(int choice) {
-    CHANGES.get(choice % CHANGES.size()).forEach(statement -> translated(() -> run(statement)));
+    List<List<String>> changes = schema.pinned() ? new PinnedPairs(sql, schema).changes() : CHANGES;
+    changes.get(choice % changes.size()).forEach(statement -> translated(() -> run(statement)));
   }
 
   private long run(String statement) {
@@ -83,12 +89,15 @@ final class Reshaping {
   void inspect() {
     String filled = "SELECT count(*) FROM @pair WHERE k IN ('!' || v, '~' || v)";
     long found = translated(() -> sql.query(schema.in(filled))).getFirst().getLong(0);
-    if (found != ROWS) {
+    if (found != rowCount()) {
       throw new WrongAnswerException(
-          "%d of the %d rows that nobody changes are as they were".formatted(found, ROWS));
+          "%d of the %d rows that nobody changes are as they were".formatted(found, rowCount()));
     }
     String indexes =
-        "SELECT bt_index_check(indexrelid) FROM pg_index WHERE indrelid = '@pair'::regclass";
+        "SELECT bt_index_check(indexrelid) FROM pg_index WHERE indrelid "
+            + (schema.pinned()
+                ? "IN ('@resident'::regclass, '@moving'::regclass)"
+                : "= '@pair'::regclass");
     translated(() -> sql.query(schema.in(indexes)));
   }
 }

@@ -4,11 +4,17 @@ import java.util.List;
 import java.util.Locale;
 
 /// The schema of one run: whatever it makes is in it.
-record SqlSchema(String name) {
+///
+/// @param pinned whether its pairs are {@link PinnedPairs}, in a tablespace of the same name
+record SqlSchema(String name, boolean pinned) {
   /// @param prefix of the run's keys, as `verify/mwx0ht9x/`
   static SqlSchema of(String prefix) {
     String word = prefix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "_");
-    return new SqlSchema("scratch_" + word.replaceAll("_$", ""));
+    return new SqlSchema("scratch_" + word.replaceAll("_$", ""), false);
+  }
+
+  SqlSchema pinning() {
+    return new SqlSchema(name, true);
   }
 
   /// Writes a statement: `@x` stands for the schema's `x`.
@@ -20,7 +26,9 @@ record SqlSchema(String name) {
   List<String> creation() {
     return List.of(
         "CREATE SCHEMA IF NOT EXISTS " + name,
-        in("CREATE TABLE IF NOT EXISTS @pair (k text PRIMARY KEY, v text NOT NULL)"),
+        in(
+            "CREATE TABLE IF NOT EXISTS @pair (k text PRIMARY KEY, v text NOT NULL)"
+                + (pinned ? " PARTITION BY HASH (k)" : "")),
         in("CREATE TABLE IF NOT EXISTS @queue (element bigint PRIMARY KEY)"),
         in("CREATE SEQUENCE IF NOT EXISTS @numbers"),
         in("CREATE TABLE IF NOT EXISTS @team (id bigint PRIMARY KEY)"),
@@ -32,7 +40,8 @@ record SqlSchema(String name) {
         in("CREATE INDEX IF NOT EXISTS member_by_score ON @member (score)"));
   }
 
-  String removal() {
-    return "DROP SCHEMA IF EXISTS " + name + " CASCADE";
+  List<String> removal() {
+    String tables = "DROP SCHEMA IF EXISTS " + name + " CASCADE";
+    return pinned ? List.of(tables, "DROP TABLESPACE IF EXISTS " + name) : List.of(tables);
   }
 }

@@ -66,6 +66,9 @@ final class SqlTables implements Tables {
   @Override
   public void create() {
     schema.creation().forEach(this::update);
+    if (schema.pinned()) {
+      new PinnedPairs(sql, schema).create();
+    }
   }
 
   private long update(String statement, Object... parameters) {

@@ -55,7 +55,7 @@ public final class Judge {
   private static List<Finding> judge(WorkloadKind kind, TransactionHistory history) {
     return switch (kind) {
       case BANK, SQL_BANK -> List.of(promise(history, bank(history)));
-      case LIST_APPEND, SQL_LIST_APPEND, JOBS, SCANS -> List.of(isolation(history));
+      case LIST_APPEND, SQL_LIST_APPEND, JOBS, SCANS, PINNED -> List.of(isolation(history));
       case REGISTER, SQL_REGISTER ->
           throw new IllegalArgumentException(kind.title() + " records calls, not transactions");
       case LONG_FORK, SQL_LONG_FORK ->

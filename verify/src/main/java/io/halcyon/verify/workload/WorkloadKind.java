@@ -34,6 +34,7 @@ public enum WorkloadKind {
       "constraints", "unique and foreign keys and an index hold while the schema changes", true),
   JOBS("jobs", "the same as sql-list-append, while its table is indexed and rewritten", true),
   SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true),
+  PINNED("pinned", "the same as sql-list-append, while partitions move between tablespaces", true),
   TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true),
   BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true),
   BULK("bulk", "an update of thousands of indexed rows is atomic and is not lost", true),
@@ -99,7 +100,7 @@ public enum WorkloadKind {
           case BOOKINGS -> new BookingsWorkload(setting);
           case BULK -> new BulkWorkload(setting);
           case STALE_READS -> new StaleReadsWorkload(setting);
-          case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
+          case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(setting));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
     return overSql() ? new OverSql(workload) : workload;
@@ -138,6 +139,7 @@ public enum WorkloadKind {
           CONSTRAINTS,
           JOBS,
           SCANS,
+          PINNED,
           TRIGGERS,
           BOOKINGS,
           BULK,
@@ -151,6 +153,7 @@ public enum WorkloadKind {
     Session plain =
         switch (this) {
           case JOBS -> database.reshapedSession(number);
+          case PINNED -> database.pinnedSession(number);
           case SCANS -> database.scanningSession(number);
           case TRIGGERS -> database.shadowedSession(number);
           default -> overSql() ? database.sqlSession(number) : database.session(number);

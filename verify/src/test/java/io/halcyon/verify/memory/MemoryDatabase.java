@@ -54,6 +54,11 @@ public final class MemoryDatabase implements Database {
   }
 
   @Override
+  public Session pinnedSession(int number) {
+    return schema("pinned").session(number);
+  }
+
+  @Override
   public Session scanningSession(int number) {
     return schema("scanned").session(number);
   }

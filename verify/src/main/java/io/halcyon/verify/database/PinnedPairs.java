@@ -1,0 +1,64 @@
+package io.halcyon.verify.database;
+
+import static io.halcyon.verify.database.SqlFailures.translated;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/// The table of pairs as two partitions. One stays in a tablespace and the other moves in and out,
+/// so transactions span placement groups.
+record PinnedPairs(SqlClient sql, SqlSchema schema) {
+
+  private static final String DUPLICATE = "42710";
+
+  /// The user is no superuser, or the cluster is too old. Both partitions then stay unpinned, so
+  /// that all workloads still run there.
+  private static final Set<String> NO_TABLESPACES = Set.of("42501", "55000", "0A000");
+
+  /// Shards have to start, which takes longer than an operation may.
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /// Harmless when repeated.
+  void create() {
+    translated(this::createTablespace);
+    String partition =
+        "CREATE TABLE IF NOT EXISTS @%s PARTITION OF @pair FOR VALUES WITH (MODULUS 2, REMAINDER %d)";
+    String clause = hasTablespace() ? " TABLESPACE " + schema.name() : "";
+    translated(() -> sql.update(schema.in(partition.formatted("resident", 0) + clause)));
+    translated(() -> sql.update(schema.in(partition.formatted("moving", 1))));
+  }
+
+  private long createTablespace() {
+    try {
+      return sql.with(SqlOptions.DEFAULT.withStatementTimeout(PATIENCE))
+          .update("CREATE TABLESPACE " + schema.name() + " LOCATION ''");
+    } catch (SqlException e) {
+      if (!NO_TABLESPACES.contains(e.sqlState()) && !e.sqlState().equals(DUPLICATE)) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
+  private boolean hasTablespace() {
+    return !translated(
+            () -> sql.query("SELECT 1 FROM pg_tablespace WHERE spcname = $1::name", schema.name()))
+        .isEmpty();
+  }
+
+  /// Returns the statements of each change, as {@link Reshaping} runs them.
+  List<List<String>> changes() {
+    List<String> index =
+        List.of(
+            "DROP INDEX IF EXISTS @by_length",
+            "CREATE INDEX IF NOT EXISTS by_length ON @resident (length(v), k)");
+    String move = "ALTER TABLE @moving SET TABLESPACE ";
+    return hasTablespace()
+        ? List.of(index, List.of(move + schema.name(), move + "pg_default"))
+        : List.of(index);
+  }
+}
