@@ -28,6 +28,8 @@ import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.monitor.MetricSampler;
+import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelFactory;
@@ -80,6 +82,7 @@ public final class Node implements AutoCloseable {
   private final Pools pools = Pools.start();
   private final StorageEnvironment storage;
   private final Watches watches;
+  private final MetricSampler sampler;
   private final NodeServer server;
   private final HttpEndpoints http;
   private final NodeAddresses addresses;
@@ -159,6 +162,9 @@ public final class Node implements AutoCloseable {
     this.storage = StorageEnvironment.open(config.storage());
     Room changes = Room.ofHeap(physical, pools.timer());
     this.watches = new Watches(pools.background(), changes, physical);
+    ProcessResources process = new ProcessResources(config.data());
+    process.register(metrics::gauge, tls, physical);
+    this.sampler = new MetricSampler(process, physical, _ -> {});
     NodeServices services = new NodeServices(this, directory);
     this.server =
         NodeServer.start(
@@ -170,6 +176,7 @@ public final class Node implements AutoCloseable {
                 services.admin(),
                 services.history(config.replica()),
                 metrics.operations(physical),
+                sampler,
                 clock::tick,
                 Room.ofHeap(physical, pools.timer()),
                 changes),
@@ -219,6 +226,7 @@ public final class Node implements AutoCloseable {
     Node node = new Node(config, physical, sockets);
     var _ =
         node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
+    node.sampler.start();
     node.watches.driveBy(node.pools.timer());
     node.pools.background().execute(node::takePart);
     return node;
@@ -557,6 +565,7 @@ public final class Node implements AutoCloseable {
       node = current;
       current = null;
     }
+    sampler.close();
     clockWatch.close();
     server.serving(false);
     if (node != null) {

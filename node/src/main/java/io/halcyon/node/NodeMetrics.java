@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,11 @@ final class NodeMetrics implements AutoCloseable {
 
   OperationMetrics operations(PhysicalClock clock) {
     return new OperationMetrics(registry, clock);
+  }
+
+  /// Registers a value that is read at each scrape.
+  void gauge(String name, String description, DoubleSupplier value) {
+    Gauge.builder(name, value::getAsDouble).description(description).register(registry);
   }
 
   /// Returns everything in Prometheus' text format.

@@ -10,6 +10,7 @@ import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -54,6 +55,7 @@ public final class NodeServer implements AutoCloseable {
                         new ShardFrames(
                             replicas, clock, services.reading(), scans, services.metrics())))
             .blocking(new MembershipService(services.membership(), streams).bindService())
+            .blocking(new MetricHistoriesService(services.sampler()).bindService())
             .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .blocking(new NodeHistoryService(services.history()).bindService())
@@ -77,6 +79,7 @@ public final class NodeServer implements AutoCloseable {
       AdminService.Host admin,
       NodeHistoryService.Host history,
       OperationMetrics metrics,
+      MetricSampler sampler,
       LongSupplier reading,
       Room answers,
       Room changes) {}

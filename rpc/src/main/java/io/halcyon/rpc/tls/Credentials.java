@@ -7,8 +7,12 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +49,37 @@ record Credentials(
       return new Credentials(trust, List.copyOf(chain), key);
     } catch (GeneralSecurityException e) {
       throw new IOException("certificates or key cannot be used", e);
+    }
+  }
+
+  /// Returns the first expiry in the chain and its CA. Other trusted CAs do not count, such as the
+  /// old one during a rotation.
+  Optional<Instant> expiry() {
+    if (chain.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Instant> authority =
+        Arrays.stream(trust.getAcceptedIssuers())
+            .filter(issuer -> hasSigned(issuer, chain.get(chain.size() - 1)))
+            .map(Credentials::notAfter)
+            .max(Comparator.naturalOrder());
+    return Stream.concat(chain.stream().map(Credentials::notAfter), authority.stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  private static Instant notAfter(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+    if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherKey) {
+      return false;
     }
   }
 

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -96,6 +98,12 @@ public final class Tls {
 
   public PemFiles files() {
     return credentials.files();
+  }
+
+  /// Returns when the certificate in use or one of its issuers expires; empty without a
+  /// certificate.
+  public Optional<Instant> certificateExpiry() {
+    return credentials.current().expiry();
   }
 
   /// One end of a connection, in the JDK's types.
