@@ -10,13 +10,18 @@ import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,8 +50,8 @@ public final class HttpEndpoints implements AutoCloseable {
 
   private final HttpServer server;
   private final ExecutorService executor;
-  private final Map<String, Supplier<HttpPage>> pages;
-  private final Map<String, Supplier<HttpPage>> actions;
+  private final Map<String, Function<URI, HttpPage>> pages;
+  private final Map<String, Function<URI, HttpPage>> actions;
   private final Gate gate;
   private final Semaphore running = new Semaphore(CONCURRENT_MAX);
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -90,7 +95,7 @@ public final class HttpEndpoints implements AutoCloseable {
   private HttpPage answer(HttpExchange exchange) {
     String method = exchange.getRequestMethod();
     String path = exchange.getRequestURI().getPath();
-    Supplier<HttpPage> page = actions.get(path);
+    Function<URI, HttpPage> page = actions.get(path);
     if (page == null) {
       if (!method.equals("GET") && !method.equals("HEAD")) {
         return HttpPage.text(405, "only GET and HEAD\n");
@@ -105,9 +110,10 @@ public final class HttpEndpoints implements AutoCloseable {
     try {
       Optional<Login> login =
           Login.ofHeader(exchange.getRequestHeaders().getFirst("Authorization"));
-      return gate.refusal(
-              login.orElse(null), exchange.getRemoteAddress().getAddress().getHostAddress())
-          .orElseGet(page);
+      Optional<HttpPage> refusal =
+          gate.refusal(
+              login.orElse(null), exchange.getRemoteAddress().getAddress().getHostAddress());
+      return refusal.isPresent() ? refusal.get() : page.apply(exchange.getRequestURI());
     } catch (RuntimeException e) {
       log.atWarn().addKeyValue("path", path).setCause(e).log("page failed");
       return HttpPage.text(500, "internal error\n");
@@ -118,6 +124,8 @@ public final class HttpEndpoints implements AutoCloseable {
     try (exchange) {
       exchange.getResponseHeaders().set("Content-Type", page.contentType());
       exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
+      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+      exchange.getResponseHeaders().set("Cache-Control", "no-store");
       if (page.status() == 401) {
         exchange
             .getResponseHeaders()
@@ -135,8 +143,8 @@ public final class HttpEndpoints implements AutoCloseable {
 
   /// Collects the pages; not thread-safe.
   public static final class Builder {
-    private final Map<String, Supplier<HttpPage>> pages = new TreeMap<>();
-    private final Map<String, Supplier<HttpPage>> actions = new TreeMap<>();
+    private final Map<String, Function<URI, HttpPage>> pages = new TreeMap<>();
+    private final Map<String, Function<URI, HttpPage>> actions = new TreeMap<>();
     private Gate gate = (login, from) -> Optional.empty();
     private @Nullable Tls tls;
 
@@ -174,6 +182,23 @@ public final class HttpEndpoints implements AutoCloseable {
 
     /// Serves a further page at exactly this path, or replaces one.
     public Builder page(String path, Supplier<HttpPage> page) {
+      return route(path, uri -> page.get());
+    }
+
+    /// Serves a page that takes one query parameter, which is empty if the request has none.
+    public Builder page(String path, String parameter, Function<String, HttpPage> page) {
+      return route(path, uri -> page.apply(parameter(uri, parameter)));
+    }
+
+    private static String parameter(URI uri, String name) {
+      return Arrays.stream(Objects.requireNonNullElse(uri.getRawQuery(), "").split("&", -1))
+          .filter(pair -> pair.startsWith(name + "="))
+          .map(pair -> URLDecoder.decode(pair.substring(name.length() + 1), StandardCharsets.UTF_8))
+          .findFirst()
+          .orElse("");
+    }
+
+    private Builder route(String path, Function<URI, HttpPage> page) {
       if (!path.startsWith("/")) {
         throw new IllegalArgumentException("path must begin with a slash: " + path);
       }
@@ -184,7 +209,7 @@ public final class HttpEndpoints implements AutoCloseable {
     /// Serves something that changes things at exactly this path: for POST with a header
     /// `Halcyon-Action`.
     public Builder action(String path, Supplier<HttpPage> action) {
-      actions.put(path, action);
+      actions.put(path, uri -> action.get());
       return this;
     }
 
