@@ -24,7 +24,10 @@ import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.console.Activity;
+import io.halcyon.router.console.ClusterReports;
 import io.halcyon.router.console.Console;
+import io.halcyon.router.console.LocalReports;
+import io.halcyon.router.console.SqlReports;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
 import io.halcyon.router.erasure.Erasure;
@@ -69,6 +72,8 @@ import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.monitor.MetricSampler;
+import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.state.Placements;
@@ -249,7 +254,9 @@ public final class Router implements AutoCloseable {
     Siblings others = cluster.siblings(this::name);
     SharedSettings settings =
         new SharedSettings(view, operators, others, statements, clock, this::shownAddress);
-    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others), settings);
+    Activity activity = new Activity(statements, transactions.conflicts(), keyNames);
+    LocalReports reports = new LocalReports(this::name, startSampler(metrics, tls), activity);
+    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others), settings, reports);
     SqlServices services =
         new SqlServices(
             engine,
@@ -266,7 +273,8 @@ public final class Router implements AutoCloseable {
         "halcyon.router.sql.prepared.bytes",
         "Bytes of prepared statements, portals, large settings and savepoints, estimated",
         services.prepared()::bytes);
-    SqlSessions sql = new SqlSessions(config.sql(), services);
+    SqlSessions sql = new SqlSessions(config.sql(), services, metrics.sql()::error);
+    metrics.sql().watchConnections("grpc", sql::count, config.sql().sessionsMax());
     Feeds feeds =
         new Feeds(
             watches, engine, storage, transactions.oldReads(), access, config.watch().feedsMax());
@@ -303,12 +311,18 @@ public final class Router implements AutoCloseable {
     closers.push(expiry::close);
     keepHistory(transactions.oldReads(), operators, metrics, clock);
     if (config.postgres().enabled()) {
-      servePostgres(new PostgresServer.Services(services, tls));
+      servePostgres(new PostgresServer.Services(services, tls, metrics.sql()::error), metrics);
     }
     serveHttp(
         metrics,
         new Console(
-            operators, events, new Activity(statements, transactions.conflicts(), keyNames), clock),
+            operators,
+            events,
+            activity,
+            new ClusterReports(
+                () -> view.current().state(), reports, others, cluster.metricHistories()),
+            new SqlReports(services, engine::catalog),
+            clock),
         tls,
         access);
     // First to go: a session that waits for its job would be waited for in vain.
@@ -450,12 +464,11 @@ public final class Router implements AutoCloseable {
   private StoredEngine engine(
       TransactionStorage storage, PhysicalClock clock, NotificationFeed notifications) {
     SqlConfig sql = config.sql();
-    Path directory = sql.spillDirectory();
     EngineConfig bounds =
         new EngineConfig(
             sql.statementBytesMax(),
             sql.memoryBytesMax(),
-            directory == null ? SpillSpace.systemDirectory() : directory,
+            spillDirectory(),
             sql.spillBytesMax(),
             sql.catalogLease(),
             sql.jobLease());
@@ -474,7 +487,22 @@ public final class Router implements AutoCloseable {
     return statistics;
   }
 
-  private void servePostgres(PostgresServer.Services services) throws IOException {
+  private Path spillDirectory() {
+    Path directory = config.sql().spillDirectory();
+    return directory == null ? SpillSpace.systemDirectory() : directory;
+  }
+
+  private MetricSampler startSampler(RouterMetrics metrics, @Nullable Tls tls) {
+    ProcessResources process = new ProcessResources(spillDirectory());
+    process.register(metrics::gauge, tls, clock);
+    MetricSampler sampler = new MetricSampler(process, clock, metrics::sample);
+    sampler.start();
+    closers.push(sampler::close);
+    return sampler;
+  }
+
+  private void servePostgres(PostgresServer.Services services, RouterMetrics metrics)
+      throws IOException {
     PostgresServer server =
         PostgresServer.start(
             config.postgres(),
@@ -482,6 +510,9 @@ public final class Router implements AutoCloseable {
             services);
     closers.push(() -> server.close(config.closeGrace()));
     postgresPort = server.port();
+    metrics
+        .sql()
+        .watchConnections("postgres", server::connectionCount, config.postgres().connectionsMax());
   }
 
   private void serveHttp(RouterMetrics metrics, Console console, @Nullable Tls tls, Access access)

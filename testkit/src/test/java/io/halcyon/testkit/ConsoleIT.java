@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlSession;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.SetRebalanceRequest;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
 import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.rpc.FreePorts;
-import java.io.File;
+import io.halcyon.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,15 +23,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Properties;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -37,11 +41,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.openqa.selenium.By;
-import org.openqa.selenium.OutputType;
-import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 
 /// The console of a cluster with TLS and users, over HTTP and in headless Chromium, which leaves
 /// screenshots in `target`.
@@ -49,6 +48,17 @@ import org.openqa.selenium.chrome.ChromeOptions;
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String ADMIN = basic("halcyon:first");
+  private static final String MARKUP = "<img src=x>&amp;";
+  private static final List<String> PRIVILEGED =
+      List.of(
+          "privileged",
+          "activity",
+          "cluster-activity",
+          "statements",
+          "connections",
+          "tables",
+          "hot-keys",
+          "jobs");
   private static EmbeddedCluster cluster;
   private static String guarded;
 
@@ -87,6 +97,10 @@ class ConsoleIT {
   }
 
   private static int status(HttpRequest.Builder request) throws Exception {
+    return send(request).statusCode();
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
     trusted.load(null, null);
     try (var authority = Files.newInputStream(cluster.directory().resolve("certificates/ca.crt"))) {
@@ -98,7 +112,7 @@ class ConsoleIT {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
     try (HttpClient http = HttpClient.newBuilder().sslContext(context).build()) {
-      return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
   }
 
@@ -106,7 +120,11 @@ class ConsoleIT {
   void onlySuperusersSeeStatementsAndActAndOnlyOverHttps() throws Exception {
     String plain = "http://" + cluster.routerHttpAddress();
     assertThat(status(get(plain + "/cluster.json", "none"))).isEqualTo(200);
-    assertThat(status(get(plain + "/activity.json", ADMIN))).isEqualTo(403);
+    for (String name : PRIVILEGED) {
+      String path = "/" + name + ".json";
+      assertThat(status(get(plain + path, ADMIN))).as(path).isEqualTo(403);
+      assertThat(status(get(guarded + path, basic("ann:second")))).as(path).isEqualTo(401);
+    }
     assertThat(status(post(plain + "/rebalance/pause", ADMIN).header("Halcyon-Action", "1")))
         .isEqualTo(405);
     for (String other : List.of("none", basic("halcyon:wrong"), basic("ann:second"))) {
@@ -121,104 +139,189 @@ class ConsoleIT {
   }
 
   @Test
-  @Tag("environment")
-  void anOperatorSeesWhoWaitsAndTurnsAMovementRound() throws Exception {
-    ChromeDriver browser = browser();
-    try (SqlSession holder = cluster.client().sql().open()) {
-      browser.executeCdpCommand("Network.enable", Map.of());
-      browser.executeCdpCommand(
-          "Network.setExtraHTTPHeaders", Map.of("headers", Map.of("Authorization", ADMIN)));
-      browser.get(guarded);
-      IntStream.range(0, 2_000).forEach(i -> cluster.client().get("hot" + i % 5));
-      awaitText(browser, "hot", "%");
+  void publicDocumentsHaveNoNamesKeysOrStatements() throws Exception {
+    cluster.client().put("secret", "secret");
+    cluster
+        .client()
+        .sql()
+        .update("CREATE TABLE secret (id text PRIMARY KEY); INSERT INTO secret VALUES ('secret')");
 
+    for (String path : List.of("/cluster.json", "/history.json", "/metrics")) {
+      var response = send(get("http://" + cluster.routerHttpAddress() + path, "none"));
+      assertThat(response.statusCode()).isEqualTo(200);
+      assertThat(response.body()).doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void metricsCountErrorsAndConnectionsAndWatchDisksAndCertificates() throws Exception {
+    cluster.client().sql().update("CREATE USER single PASSWORD 'first' CONNECTION LIMIT 1");
+    try (Connection connection = connect(cluster.router(), "single");
+        Statement statement = connection.createStatement()) {
+      assertThatThrownBy(() -> connect(cluster.router(), "single"))
+          .hasMessageContaining("too many");
+      assertThatThrownBy(() -> statement.execute("SELECT 1 / 0")).hasMessageContaining("zero");
+      assertThatThrownBy(() -> cluster.client().sql().query("SELECT 1 / 0"))
+          .hasMessageContaining("zero");
+      assertThatThrownBy(() -> statement.execute("DO $$BEGIN RAISE SQLSTATE 'ZZ123'; END$$"))
+          .hasMessageContaining("ZZ123");
+
+      PrometheusText router = PrometheusText.of(cluster.routerHttpAddress());
+      assertThat(router.value("halcyon_router_sql_errors_total{class=\"22\"}")).isEqualTo(2);
+      assertThat(router.value("halcyon_router_sql_errors_total{class=\"other\"}")).isEqualTo(1);
+      assertThat(router.sum("halcyon_router_sql_connections_refused_total")).isEqualTo(1);
+      assertThat(router.value("halcyon_router_sql_connections{protocol=\"postgres\"}"))
+          .isEqualTo(1);
+      assertThat(router.value("halcyon_router_sql_connections_limit{protocol=\"postgres\"}"))
+          .isEqualTo(RouterConfig.DEFAULT.postgres().connectionsMax());
+      for (var process :
+          List.of(router, PrometheusText.of(cluster.node(1).config().httpListen()))) {
+        assertThat(process.sum("halcyon_disk_free_bytes"))
+            .isBetween(1.0, process.sum("halcyon_disk_capacity_bytes"));
+        assertThat(process.sum("halcyon_certificate_expiry_seconds")).isPositive().isFinite();
+      }
+    }
+  }
+
+  @Test
+  @Tag("environment")
+  void anOperatorSeesTheWholeClusterAndUndoesADataMove() throws Exception {
+    try (ConsoleBrowser browser = new ConsoleBrowser()) {
+      browser.open("http://" + cluster.routerHttpAddress() + "/#connections", "none");
+      browser.awaitText("warnings", "for superusers");
+      browser.open(guarded, ADMIN);
+      String address;
+      try (Router second = startSecondRouter()) {
+        address = second.grpcAddress();
+        Eventually.holds("the second router is ready", second::ready);
+        seesALockChain(browser, second);
+        seesStatementsTablesAndJobs(browser);
+        browser.show("Processes");
+        for (String process : List.of("n1 \\S+", cluster.routerAddress(), address)) {
+          browser.awaitMatch("process-list", process + " up \\S+ \\w+ [\\d.]+ of \\d+ [\\d.]+ .iB");
+        }
+        assertThat(browser.count("#cpu-chart path[d^=M][stroke]")).isEqualTo(3);
+      }
+      browser.awaitText("process-list", address + " no answer");
+      assertThat(browser.count("img")).as("elements made of users' text").isZero();
+      undoesADataMove(browser);
+    }
+  }
+
+  private static void seesALockChain(ConsoleBrowser browser, Router second) throws Exception {
+    String lock = "SELECT id AS \"" + MARKUP + "\" FROM accounts WHERE id = 4711 FOR UPDATE";
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        Connection remote = connect(second, "halcyon");
+        Statement waiter = remote.createStatement();
+        SqlSession holder = cluster.client().sql().open()) {
       holder.update(
           "CREATE TABLE accounts (id int PRIMARY KEY); INSERT INTO accounts VALUES (4711)");
-      cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
-      cluster
-          .admin()
-          .changeRing(
-              ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()).build(),
-              PATIENCE);
-      awaitText(browser, "events", "s3 is on n1");
-      String lock = "SELECT id AS \"<b>\" FROM accounts WHERE id = 4711 FOR UPDATE";
+      int pid = holder.query("SELECT pg_backend_pid() AS pid").getFirst().getInt("pid");
       holder.update("BEGIN");
       holder.query(lock);
-      assertThatThrownBy(() -> cluster.client().sql().query(lock + " NOWAIT"))
-          .hasMessageContaining("lock");
-      var waiter = CompletableFuture.supplyAsync(() -> cluster.client().sql().query(lock));
-      awaitText(browser, "running", lock.replace("4711", "?"));
-      awaitText(browser, "running", "lock");
-      awaitText(browser, "conflicts", "lock not available");
-      assertThat(awaitText(browser, "slow", "PASSWORD ?")).doesNotContain("first", "4711");
-      screenshots(browser);
+      assertThatThrownBy(() -> waiter.execute(lock + " NOWAIT")).hasMessageContaining("lock");
+      var waiting = threads.submit(() -> waiter.execute(lock));
+
+      browser.show("Connections");
+      assertThat(
+              browser.awaitMatch(
+                  "lock-chains", pid + " .* idle in transaction .* └ .* blocked by " + pid))
+          .contains(MARKUP + " 127.0.0.1", lock.replace("4711", "?"));
+      browser.awaitText("connection-list", second.grpcAddress());
+      browser.screenshots();
+      browser.show("Statements");
+      browser.awaitText(
+          "running", "lock halcyon " + second.grpcAddress() + " " + lock.replace("4711", "?"));
+      browser.awaitText(
+          "conflicts", "lock not available " + second.grpcAddress() + " accounts(id=4711)");
+      assertThat(browser.awaitText("slow", "PASSWORD ?")).doesNotContain("first", "= 4711");
       holder.update("ROLLBACK");
-      assertThat(waiter.get()).hasSize(1);
-
-      browser.findElement(By.id("undo")).click();
-      browser.switchTo().alert().accept();
-      awaitText(browser, "events", "s3 has ended");
-      awaitText(browser, "change-title", "Rebalancing is paused");
-      browser.findElement(By.id("pause")).click();
-      awaitText(browser, "events", "rebalancing has resumed");
-    } finally {
-      browser.quit();
+      assertThat(waiting.get()).isTrue();
     }
   }
 
-  private static void screenshots(ChromeDriver browser) throws IOException {
-    for (String scheme : List.of("light", "dark")) {
-      browser.executeCdpCommand(
-          "Emulation.setEmulatedMedia",
-          Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
-      Files.write(
-          Path.of("target", "console-" + scheme + ".png"),
-          browser.getScreenshotAs(OutputType.BYTES));
+  private static void seesStatementsTablesAndJobs(ConsoleBrowser browser) {
+    assertThat(browser.awaitText("statement-list", "WHERE id = $1 FOR UPDATE halcyon halcyon 2 "))
+        .doesNotContain("first", "pg_stat_statements");
+    for (String sql :
+        List.of(
+            "CREATE DATABASE @",
+            "CREATE TABLE @ (id int PRIMARY KEY, note text)",
+            "INSERT INTO @ SELECT generate_series(1, 6000)",
+            "CREATE INDEX ON @ (note) WHERE note <> 'private'")) {
+      cluster.client().sql().update(sql.replace("@", '"' + MARKUP + '"'));
     }
+    browser.show("Jobs");
+    assertThat(browser.awaitText("job-list", "succeeded " + MARKUP))
+        .contains("note <> ?")
+        .doesNotContain("private");
+
+    browser.show("Tables");
+    browser.awaitMatch("table-list", MARKUP + " [\\d.]+ \\w*B (\\S+ ){4}6,000 0 0");
+    browser.click("#table-list th:nth-child(7) button");
+    browser.awaitText("table-list", "Deleted public." + MARKUP);
+    browser.click("#table-list th:nth-child(7) button");
+    browser.awaitMatch("table-list", "6,000 0 0 ?$");
+    browser.click("#database option[value^='<']");
+    browser.awaitText("table-list", "no tables");
+    readUntilShown(browser, "hot-keys", "<img>");
   }
 
-  private static String awaitText(ChromeDriver browser, String id, String wanted) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (true) {
-      String text = String.valueOf(browser.findElement(By.id(id)).getDomProperty("textContent"));
-      if (text.contains(wanted)) {
-        return text;
-      }
-      assertThat(SystemClock.INSTANCE.monotonicNanos())
-          .as("%s in %s: %s", wanted, id, text)
-          .isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-    }
+  private static void readUntilShown(ConsoleBrowser browser, String id, String wanted) {
+    Eventually.holds(
+        wanted + " in " + id,
+        () -> {
+          IntStream.range(0, 200).forEach(_ -> cluster.client().get("<img>"));
+          return browser.visibleText(id).contains(wanted);
+        });
   }
 
-  private static ChromeDriver browser() {
-    ChromeOptions options =
-        new ChromeOptions()
-            .setBinary(program("chromium"))
-            .addArguments(
-                "--headless",
-                "--disable-gpu",
-                "--disable-quic",
-                "--disable-component-update",
-                "--disable-background-networking",
-                "--window-size=1240,2300",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
-    options.setAcceptInsecureCerts(true);
-    if ("root".equals(System.getProperty("user.name"))) {
-      options.addArguments("--no-sandbox");
-    }
-    return new ChromeDriver(
-        new ChromeDriverService.Builder().usingDriverExecutable(program("chromedriver")).build(),
-        options);
+  private static void undoesADataMove(ConsoleBrowser browser) {
+    browser.show("Overview");
+    readUntilShown(browser, "hot", "%");
+    browser.awaitMatch("requests-chart", "operations [\\d.,]+ /s");
+    cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
+    var addShard = ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
+    cluster.admin().changeRing(addShard.build(), PATIENCE);
+    browser.awaitText("events", "s3 is on n1");
+    browser.awaitText("change-title", "Data is moving");
+    browser.click("#undo");
+    browser.confirm();
+    browser.awaitText("events", "s3 has ended");
+    browser.awaitText("change-title", "Rebalancing is paused");
+    browser.click("#pause");
+    browser.awaitText("events", "rebalancing has resumed");
   }
 
-  private static File program(String name) {
-    Optional<File> found =
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-            .map(directory -> new File(directory, name))
-            .filter(File::canExecute)
-            .findFirst();
-    assertThat(found).as("%s on the PATH; Debian has chromium-driver", name).isPresent();
-    return found.orElseThrow();
+  private static Router startSecondRouter() throws IOException {
+    Path files = cluster.directory().resolve("certificates");
+    return Router.start(
+        RouterConfig.DEFAULT
+            .withTls(
+                new TlsConfig(
+                    files.resolve("ca.crt"),
+                    files.resolve("router.crt"),
+                    files.resolve("router.key"),
+                    false))
+            .withContacts(List.of(cluster.node(1).config().rpcListen()))
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+  }
+
+  private static Connection connect(Router router, String user) throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(
+        Map.of(
+            "user",
+            user,
+            "password",
+            "first",
+            "sslmode",
+            "require",
+            "sslResponseTimeout",
+            "60000",
+            "ApplicationName",
+            MARKUP));
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + router.postgresAddress() + "/halcyon", properties);
   }
 }

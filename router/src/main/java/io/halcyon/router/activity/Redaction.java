@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /// Takes out of a statement's text what may be somebody's data or password: constants become `?`,
 /// comments go, and so does everything from the first thing that is no token.
-final class Redaction {
+public final class Redaction {
   private static final int CHARS_MAX = 2_000;
 
   /// Nothing is shown after this: a password that is wrongly quoted is no constant.
@@ -16,7 +16,7 @@ final class Redaction {
 
   private Redaction() {}
 
-  static String of(String sql) {
+  public static String of(String sql) {
     String text = withoutConstants(sql);
     Matcher password = PASSWORD.matcher(text);
     return password.find() ? text.substring(0, password.end()) + " ?" : text;

@@ -17,54 +17,84 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the console: `/` and what it asks for. The overview has no keys and no statements and
-/// changes nothing, so it is for anybody who gets the metrics; the rest is for who may administer
-/// the cluster. Thread-safe.
+/// Serves the console: `/` and the documents that it fetches. The overview has no statements, names
+/// or keys and changes nothing, so it is as public as the metrics. The rest is for those who may
+/// administer the cluster. Thread-safe.
 public final class Console {
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
-
-  /// However many browsers look, the nodes are asked once in this time.
-  private static final Duration FRESH = Duration.ofSeconds(1);
+  private static final Duration SHORT_LIFETIME = Duration.ofSeconds(1);
+  private static final Duration LONG_LIFETIME = Duration.ofSeconds(3);
+  private static final String TABLES = "/tables.json";
+  private static final List<String> SCRIPTS =
+      List.of("console.js", "dom.js", "cluster.js", "chart.js", "history.js", "sql.js");
+  private static final HttpPage FORBIDDEN =
+      HttpPage.text(
+          403,
+          "Statements, connections, tables, jobs and controls are for superusers, over HTTPS: see router.console.https-port.\n");
 
   private final ClusterAdmin admin;
-  private final ClusterEvents events;
-  private final Activity activity;
+  private final SqlReports sql;
   private final PhysicalClock clock;
-  private @Nullable HttpPage latest;
-  private long askedNanos;
+  private final Map<String, Supplier<HttpPage>> overview;
+  private final Map<String, Supplier<HttpPage>> privileged;
+  private String tablesDatabase = ""; // guarded by this
+  private @Nullable CachedPage tables; // guarded by this
 
-  public Console(ClusterAdmin admin, ClusterEvents events, Activity activity, PhysicalClock clock) {
+  public Console(
+      ClusterAdmin admin,
+      ClusterEvents events,
+      Activity activity,
+      ClusterReports cluster,
+      SqlReports sql,
+      PhysicalClock clock) {
     this.admin = admin;
-    this.events = events;
-    this.activity = activity;
+    this.sql = sql;
     this.clock = clock;
+    this.overview =
+        Map.of(
+            "/cluster.json",
+            new CachedPage(
+                clock, SHORT_LIFETIME, () -> ClusterJson.of(admin.cluster(), events.events())),
+            "/history.json",
+            new CachedPage(clock, LONG_LIFETIME, () -> cluster.historyJson(clock.millis())));
+    this.privileged =
+        Map.of(
+            "/privileged.json", () -> HttpPage.json("true"),
+            "/activity.json", () -> HttpPage.json(activity.json()),
+            "/cluster-activity.json", new CachedPage(clock, SHORT_LIFETIME, cluster::activityJson),
+            "/connections.json", new CachedPage(clock, SHORT_LIFETIME, sql::connections),
+            "/statements.json", new CachedPage(clock, LONG_LIFETIME, sql::statements),
+            "/hot-keys.json",
+                new CachedPage(
+                    clock,
+                    SHORT_LIFETIME,
+                    () -> HotKeysJson.of(admin.cluster(), activity.keys()::of)),
+            "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
   }
 
   /// Adds the pages that are for anybody.
   public void addOverview(HttpEndpoints.Builder pages) {
-    HttpPage page = new HttpPage(200, "text/html; charset=utf-8", text("console.html"));
-    HttpPage script = new HttpPage(200, "text/javascript; charset=utf-8", text("console.js"));
-    pages
-        .page("/", () -> page)
-        .page("/console.js", () -> script)
-        .page("/cluster.json", this::state)
-        .page(
-            "/activity.json",
-            () ->
-                HttpPage.text(
-                    403,
-                    "Statements, conflicts and controls are for superusers, over HTTPS: see router.console.https-port.\n"));
+    pages.page("/", resource("console.html", "text/html"));
+    pages.page("/console.css", resource("console.css", "text/css"));
+    SCRIPTS.forEach(name -> pages.page("/" + name, resource(name, "text/javascript")));
+    overview.forEach(pages::page);
+    privileged.keySet().forEach(path -> pages.page(path, () -> FORBIDDEN));
+    pages.page(TABLES, () -> FORBIDDEN);
   }
 
   /// Adds all pages and actions.
   public void addAll(HttpEndpoints.Builder pages) {
     addOverview(pages);
+    privileged.forEach(pages::page);
     var undo = ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()).build();
     pages
-        .page("/activity.json", () -> HttpPage.json(activity.json()))
+        .page(TABLES, "database", database -> tables(database).get())
         .action("/rebalance/pause", () -> order(() -> pause(true)))
         .action("/rebalance/resume", () -> order(() -> pause(false)))
         .action("/rebalance/undo", () -> order(() -> admin.changeRing(undo, ORDER_TIMEOUT)));
@@ -105,25 +135,24 @@ public final class Console {
     };
   }
 
-  private static byte[] text(String name) {
+  private static Supplier<HttpPage> resource(String name, String type) {
     try (InputStream page = Console.class.getResourceAsStream(name)) {
       if (page == null) {
         throw new IllegalStateException("the router was built without " + name);
       }
-      return page.readAllBytes();
+      HttpPage loaded = new HttpPage(200, type + "; charset=utf-8", page.readAllBytes());
+      return () -> loaded;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private synchronized HttpPage state() {
-    HttpPage known = latest;
-    long now = clock.monotonicNanos();
-    if (known == null || now - askedNanos > FRESH.toNanos()) {
-      known = HttpPage.json(ClusterJson.of(admin.cluster(), events.events()));
-      latest = known;
-      askedNanos = clock.monotonicNanos();
+  /// Caches only the database that was last asked for.
+  private synchronized CachedPage tables(String database) {
+    if (tables == null || !tablesDatabase.equals(database)) {
+      tablesDatabase = database;
+      tables = new CachedPage(clock, LONG_LIFETIME, () -> sql.tables(database));
     }
-    return known;
+    return tables;
   }
 }

@@ -42,6 +42,11 @@ final class Json {
     json.writeEndArray();
   }
 
+  static void strings(JsonGenerator json, String name, List<String> items) throws IOException {
+    json.writeFieldName(name);
+    json.writeArray(items.toArray(String[]::new), 0, items.size());
+  }
+
   /// The newest first, each with its time as `atMillis`.
   static <T> void dated(JsonGenerator json, String name, Recent<T> items, Fields<T> fields)
       throws IOException {

@@ -1,6 +1,5 @@
-/// A page for people on the router's HTTP port: the cluster's nodes, shards and ring, what needs
-/// attention, and this router's load. It shows what `/metrics` and `halcyon admin cluster` tell, no
-/// keys and no values, and changes nothing.
+/// The web console on the router's HTTP ports. Topology and load are public, like `/metrics`.
+/// Statements, names, keys and controls are for those who may administer the cluster.
 ///
 /// Start reading at {@link io.halcyon.router.console.Console}.
 @NullMarked

@@ -1,6 +1,7 @@
 package io.halcyon.router.metrics;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.proto.internal.v1.MetricSample;
 import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.RetryCause;
 import io.halcyon.router.kv.KvEvents;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
 /// What a router counts and times; scraped as Prometheus text. Thread-safe.
@@ -51,6 +53,9 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
       timer("halcyon.router.sql.statement", "SQL statements, successful or not").register(registry);
 
   private final TransactionMetrics transactions = new TransactionMetrics(registry);
+  private final LatencyHistogram unsampledLatencies = new LatencyHistogram();
+  private final LongAdder unsampledErrors = new LongAdder();
+  private final SqlMetrics sql = new SqlMetrics(registry, unsampledErrors);
 
   public RouterMetrics() {
     for (KvOperation operation : KvOperation.values()) {
@@ -91,6 +96,19 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   /// A statement of SQL has ended after so long.
   public void statement(long nanos) {
     statements.record(nanos, TimeUnit.NANOSECONDS);
+    unsampledLatencies.record(nanos);
+  }
+
+  public SqlMetrics sql() {
+    return sql;
+  }
+
+  /// Moves the load since the last call into a sample of the console's history.
+  public void sample(MetricSample.Builder sample) {
+    sample
+        .addAllLatencyCounts(unsampledLatencies.drain())
+        .setErrors(unsampledErrors.sumThenReset())
+        .setConnections(sql.connectionCount());
   }
 
   /// Returns what transactions tell.
@@ -100,7 +118,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   /// Registers a value that is read at each scrape.
   ///
-  /// @param name dotted, starting with `halcyon.router.`
+  /// @param name dotted, starting with `halcyon.`
   public void gauge(String name, String description, DoubleSupplier value) {
     Gauge.builder(name, value::getAsDouble)
         .description(description)
@@ -110,6 +128,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   @Override
   public void completed(KvOperation operation, long nanos) {
+    unsampledLatencies.record(nanos);
     Timer timer = latency.get(operation);
     if (timer != null) {
       timer.record(nanos, TimeUnit.NANOSECONDS);
@@ -118,6 +137,8 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   @Override
   public void failed(KvOperation operation, Failure failure, long nanos) {
+    unsampledLatencies.record(nanos);
+    unsampledErrors.increment();
     Map<Class<?>, Counter> counters = failures.get(operation);
     if (counters != null) {
       counters

@@ -154,7 +154,9 @@ final class PostgresConnection implements OpenSession.Control {
 
   private void fatal(SqlError error) {
     try {
-      WireClient client = new WireClient(reader, writer, this::noContext, writer::encoding);
+      WireClient client =
+          new WireClient(
+              reader, writer, this::noContext, writer::encoding, server.services().errors());
       client.error("FATAL", error, "");
       client.flush();
     } catch (ClientGone e) {
@@ -252,7 +254,12 @@ final class PostgresConnection implements OpenSession.Control {
       opened.settings().connectionsMax(server.config().connectionsMax());
       pace.serves(open);
       WireClient client =
-          new WireClient(reader, writer, opened::context, opened.settings()::clientEncoding);
+          new WireClient(
+              reader,
+              writer,
+              opened::context,
+              opened.settings()::clientEncoding,
+              server.services().errors());
       greet(client, opened.settings());
       Deliveries deliveries =
           new Deliveries(

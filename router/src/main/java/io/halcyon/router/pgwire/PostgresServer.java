@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,8 @@ public final class PostgresServer implements AutoCloseable {
   /// What connections are served with.
   ///
   /// @param tls null: connections are in the clear; else others are refused
-  public record Services(SqlServices sql, @Nullable Tls tls) {}
+  /// @param errors takes the SQLSTATE of each error that is sent to a client
+  public record Services(SqlServices sql, @Nullable Tls tls, Consumer<String> errors) {}
 
   private final PostgresConfig config;
   private final Services services;
@@ -73,6 +75,11 @@ public final class PostgresServer implements AutoCloseable {
   /// Returns the port.
   public int port() {
     return listening.getLocalPort();
+  }
+
+  /// Returns how many connections count against the limit.
+  public int connectionCount() {
+    return config.connectionsMax() - places.availablePermits();
   }
 
   PostgresConfig config() {

@@ -16,6 +16,7 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class WireClient implements Client {
   private final MessageWriter writer;
   private final Supplier<SessionContext> context;
   private final Supplier<Encoding> encoding;
+  private final Consumer<String> errors;
   private boolean describes = true;
   private int[] formats = new int[0];
   private long rowsLeft = Long.MAX_VALUE;
@@ -35,7 +37,9 @@ final class WireClient implements Client {
       MessageReader reader,
       MessageWriter writer,
       Supplier<SessionContext> context,
-      Supplier<Encoding> encoding) {
+      Supplier<Encoding> encoding,
+      Consumer<String> errors) {
+    this.errors = errors;
     this.encoding = encoding;
     this.reader = reader;
     this.writer = writer;
@@ -157,6 +161,7 @@ final class WireClient implements Client {
   ///
   /// @param sql the text that its position is in
   void error(String severity, SqlError error, String sql) {
+    errors.accept(error.sqlState());
     report('E', severity, error, sql);
   }
 

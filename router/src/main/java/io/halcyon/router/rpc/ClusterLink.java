@@ -2,6 +2,7 @@ package io.halcyon.router.rpc;
 
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.router.admin.NodeAdmin;
 import io.halcyon.router.dispatch.Backoff;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,11 @@ public final class ClusterLink implements AutoCloseable {
   /// Returns a watch of the router's clock that asks the nodes over these channels.
   public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
     return new ClockWatch(clock, host, channels::to, loop);
+  }
+
+  /// Returns what fetches the metric history of the node at an address.
+  public Function<String, MetricHistory> metricHistories() {
+    return new GrpcMetricHistories(channels);
   }
 
   public ShardStreams shardStreams() {

@@ -2,8 +2,10 @@ package io.halcyon.router.siblings;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.ConsoleReport;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.router.activity.OpenSession;
@@ -15,6 +17,7 @@ import java.util.function.Function;
 /// What this router answers about its own sessions and transactions, to itself and to the others.
 /// Thread-safe; blocks.
 public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> {
+  private final Function<GetConsoleReport, ConsoleReport> console;
   private final OpenSessions sessions;
   private final TransactionDesk desk;
   private final ClusterStatistics statistics;
@@ -24,8 +27,10 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
       OpenSessions sessions,
       TransactionDesk desk,
       ClusterStatistics statistics,
-      SharedSettings settings) {
+      SharedSettings settings,
+      Function<GetConsoleReport, ConsoleReport> console) {
     this.settings = settings;
+    this.console = console;
     this.sessions = sessions;
     this.desk = desk;
     this.statistics = statistics;
@@ -48,6 +53,7 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
         }
       }
       case GET_APPLIED_SETTINGS -> answer.setAppliedSettings(settings.applied());
+      case CONSOLE_REPORT -> answer.setConsoleReport(console.apply(question.getConsoleReport()));
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
       case LIST_TRANSACTIONS -> answer.addAllTransactions(desk.all().join());
       case GET_TRANSACTION ->

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ public final class SqlConversation implements OpenSession.Control {
 
   private final Outlet outlet;
   private final SqlServices services;
+  private final Consumer<String> errors;
   private final int processId;
   private final int sessionsMax;
   private final Caller caller;
@@ -71,8 +73,14 @@ public final class SqlConversation implements OpenSession.Control {
   private long lastId;
 
   SqlConversation(
-      Outlet outlet, SqlServices services, int processId, Caller caller, int sessionsMax) {
+      Outlet outlet,
+      SqlServices services,
+      int processId,
+      Caller caller,
+      int sessionsMax,
+      Consumer<String> errors) {
     this.sessionsMax = sessionsMax;
+    this.errors = errors;
     this.caller = caller;
     this.outlet = outlet;
     this.large = new LargeRequests(services.open().room());
@@ -373,6 +381,9 @@ public final class SqlConversation implements OpenSession.Control {
   }
 
   private void send(long id, SqlEnd end) {
+    if (end.hasError()) {
+      errors.accept(end.getError().getCode());
+    }
     outlet.send(SqlResponse.newBuilder().setId(id).setEnd(end).build());
   }
 }

@@ -6,10 +6,12 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /// The sessions of SQL over gRPC: opens them, bounds how many there are, ends them. Thread-safe.
 public final class SqlSessions {
@@ -17,10 +19,13 @@ public final class SqlSessions {
 
   private final SqlConfig config;
   private final SqlServices services;
+  private final Consumer<String> errors;
   private final Set<SqlConversation> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  public SqlSessions(SqlConfig config, SqlServices services) {
+  /// @param errors takes the SQLSTATE of each error that is sent to a client
+  public SqlSessions(SqlConfig config, SqlServices services, Consumer<String> errors) {
+    this.errors = errors;
     this.config = config;
     this.services = services;
   }
@@ -33,6 +38,7 @@ public final class SqlSessions {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
     if (open.size() >= config.sessionsMax()) {
+      errors.accept(SqlState.TOO_MANY_CONNECTIONS);
       throw new HalcyonException(
           new Failure.Overloaded(
               "%d sessions of SQL are open already (router.sql.sessions-max)"
@@ -42,7 +48,7 @@ public final class SqlSessions {
     Access access = services.access();
     int number = services.processIds().getAsInt();
     SqlConversation conversation =
-        new SqlConversation(outlet, services, number, caller, config.sessionsMax());
+        new SqlConversation(outlet, services, number, caller, config.sessionsMax(), errors);
     open.add(conversation);
     if (closed) {
       // Since the look above; it may have been missed.
@@ -54,6 +60,7 @@ public final class SqlSessions {
           try (var _ = access.enter(caller)) {
             conversation.run();
           } catch (SqlError tooMany) {
+            errors.accept(tooMany.sqlState());
             outlet.fail(new Failure.Overloaded(String.valueOf(tooMany.getMessage()), RETRY_AFTER));
           } catch (HalcyonException e) {
             outlet.fail(e.failure());

@@ -1,0 +1,130 @@
+package io.halcyon.router.console;
+
+import io.halcyon.proto.internal.v1.ConsoleReport;
+import io.halcyon.proto.internal.v1.MetricHistory;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.router.siblings.Siblings;
+import io.halcyon.rpc.release.Levels;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Gathers the histories of all processes and the activity of all routers. Thread-safe; blocks for
+/// a few seconds at most.
+public final class ClusterReports {
+  private static final String NOT_FINALIZED =
+      "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
+          .formatted(Levels.PLACEMENT);
+
+  private record Gathered(List<ConsoleReport> reports, List<String> warnings) {}
+
+  private record ProcessKey(long node, long router, String address) {}
+
+  private final Supplier<ClusterState> state;
+  private final Function<GetConsoleReport, ConsoleReport> local;
+  private final Siblings routers;
+  private final Function<String, MetricHistory> nodes;
+
+  /// Kept between calls, so that a process's history stays on the page when it fails.
+  private final Map<ProcessKey, ProcessHistory> processes = new HashMap<>(); // guarded by this
+
+  /// @param routers all but this one
+  /// @param nodes fetches the history of the node at an address, or throws
+  public ClusterReports(
+      Supplier<ClusterState> state,
+      Function<GetConsoleReport, ConsoleReport> local,
+      Siblings routers,
+      Function<String, MetricHistory> nodes) {
+    this.state = state;
+    this.local = local;
+    this.routers = routers;
+    this.nodes = nodes;
+  }
+
+  /// Returns `routers`, each with its `address` and its [Activity], and `warnings`.
+  String activityJson() {
+    Gathered gathered = askRouters(GetConsoleReport.newBuilder().setActivity(true).build());
+    return Json.object(json -> {
+      Json.strings(json, "warnings", gathered.warnings());
+      Json.objects(
+          json,
+          "routers",
+          gathered.reports(),
+          report -> {
+            json.writeStringField("address", report.getRouter().getAddress());
+            json.writeFieldName("activity");
+            json.writeRawValue(report.getActivityJson());
+          });
+    });
+  }
+
+  /// Returns the document of [HistoryJson].
+  synchronized String historyJson(long nowMillis) {
+    Map<NodeRecord, Future<MetricHistory>> replies = new LinkedHashMap<>();
+    Gathered gathered;
+    try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
+      if (isSupported()) {
+        for (NodeRecord node : state.get().getNodesList()) {
+          replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
+        }
+      }
+      gathered = askRouters(GetConsoleReport.newBuilder().setHistory(true).build());
+    }
+    processes.values().forEach(process -> process.beginRound(nowMillis));
+    processes.values().removeIf(process -> process.latest() == null);
+    replies.forEach((node, reply) -> {
+      ProcessHistory process = process(node.getId(), 0, node.getRpcAddress());
+      if (reply.state() == Future.State.SUCCESS) {
+        process.answered(reply.resultNow());
+      }
+    });
+    for (ConsoleReport report : gathered.reports()) {
+      process(0, report.getRouter().getId(), report.getRouter().getAddress())
+          .answered(report.getHistory());
+    }
+    return HistoryJson.of(List.copyOf(processes.values()), gathered.warnings(), nowMillis);
+  }
+
+  private ProcessHistory process(long node, long router, String address) {
+    return processes.computeIfAbsent(
+        new ProcessKey(node, router, address), _ -> new ProcessHistory(node, address));
+  }
+
+  private boolean isSupported() {
+    return Levels.of(state.get()) >= Levels.PLACEMENT;
+  }
+
+  private Gathered askRouters(GetConsoleReport request) {
+    ConsoleReport own = local.apply(request);
+    if (!isSupported()) {
+      boolean connected = state.get().getNodesCount() > 0;
+      return new Gathered(
+          List.of(own), connected ? List.of(NOT_FINALIZED) : unanswered(List.of("any node")));
+    }
+    Siblings.Answers others =
+        routers.ask(RouterQuestion.newBuilder().setConsoleReport(request).build(), _ -> false);
+    return new Gathered(
+        Stream.concat(Stream.of(own), others.answers().stream().map(RouterAnswer::getConsoleReport))
+            .toList(),
+        unanswered(others.silent()));
+  }
+
+  /// Returns the warning about servers that have not answered, if there are any.
+  static List<String> unanswered(List<String> servers) {
+    return servers.isEmpty()
+        ? List.of()
+        : List.of(
+            "No answer from " + String.join(", ", servers) + "; this page may be incomplete.");
+  }
+}

@@ -1,0 +1,66 @@
+package io.halcyon.router.console;
+
+import io.halcyon.proto.internal.v1.MetricHistory;
+import io.halcyon.proto.internal.v1.MetricSample;
+import io.halcyon.rpc.monitor.MetricSampler;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The samples that this router has fetched from one process, for an hour. Not thread-safe.
+final class ProcessHistory {
+  private static final long KEPT_MILLIS = MetricSampler.SAMPLES_MAX * MetricSampler.INTERVAL_MILLIS;
+
+  private final long node;
+  private final String address;
+  private final NavigableMap<Long, MetricSample> byEnd = new TreeMap<>();
+  private @Nullable MetricHistory answer;
+
+  /// @param node 0 for a router
+  ProcessHistory(long node, String address) {
+    this.node = node;
+    this.address = address;
+  }
+
+  long node() {
+    return node;
+  }
+
+  boolean isRouter() {
+    return node == 0;
+  }
+
+  String address() {
+    return address;
+  }
+
+  /// Forgets the last answer and the samples that are too old.
+  void beginRound(long nowMillis) {
+    answer = null;
+    byEnd.headMap(nowMillis - KEPT_MILLIS).clear();
+  }
+
+  void answered(MetricHistory history) {
+    answer = history;
+    history.getSamplesList().forEach(sample -> byEnd.put(sample.getEndMillis(), sample));
+    while (byEnd.size() > MetricSampler.SAMPLES_MAX) {
+      byEnd.pollFirstEntry();
+    }
+  }
+
+  /// Returns null if the process has not answered in this round.
+  @Nullable MetricHistory answer() {
+    return answer;
+  }
+
+  @Nullable MetricSample latest() {
+    var last = byEnd.lastEntry();
+    return last == null ? null : last.getValue();
+  }
+
+  /// Returns the sample that covers a moment. After a stall, one sample covers several intervals.
+  @Nullable MetricSample at(long millis) {
+    var next = byEnd.ceilingEntry(millis);
+    return next != null && next.getValue().getStartMillis() < millis ? next.getValue() : null;
+  }
+}

@@ -1,0 +1,127 @@
+package io.halcyon.router.console;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.halcyon.router.activity.Redaction;
+import io.halcyon.router.sql.SqlServices;
+import io.halcyon.router.sql.SystemQueries;
+import io.halcyon.router.sql.SystemQueries.Result;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.error.SqlError;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// The documents about SQL: the first `rows` of a `total`, and `warnings`. They come from the same
+/// views that an operator queries, so the two agree. Thread-safe; blocks.
+public final class SqlReports {
+  private static final String STATEMENTS =
+      """
+      SELECT query AS sql, rolname AS "user", datname AS database, calls, rows, retries,
+        total_exec_time AS "totalMillis", mean_exec_time AS "meanMillis",
+        max_exec_time AS "maxMillis", shards::float8 / nullif(calls, 0) AS "fanOut",
+        count(*) OVER () AS total
+      FROM pg_stat_statements s
+        LEFT JOIN pg_roles r ON r.oid = s.userid LEFT JOIN pg_database d ON d.oid = s.dbid
+      ORDER BY total_exec_time DESC LIMIT 200
+      """;
+
+  private static final String TABLES =
+      """
+      SELECT relid, schemaname AS schema, relname AS name, n_live_tup AS rows,
+        seq_scan AS "seqScans", idx_scan AS "indexScans",
+        seq_tup_read + coalesce(idx_tup_fetch, 0) AS read,
+        n_tup_ins AS inserted, n_tup_upd AS updated, n_tup_del AS deleted, count(*) OVER () AS total
+      FROM pg_stat_user_tables
+      ORDER BY seq_tup_read + coalesce(idx_tup_fetch, 0) + n_tup_ins + n_tup_upd + n_tup_del
+        DESC NULLS LAST, schemaname, relname
+      LIMIT 100
+      """;
+
+  /// Each size is a request to every shard, so sizes are taken after the limit.
+  private static final String TABLES_WITH_SIZES =
+      "SELECT *, pg_total_relation_size(relid) AS bytes FROM (" + TABLES + ") busiest";
+
+  /// Omits the error message, which can quote a row.
+  private static final String JOBS =
+      """
+      SELECT job_id AS id, status, table_name AS "table", user_name AS "user", statement AS sql,
+        rows_done AS rows, fraction_completed AS fraction, error IS NOT NULL AS "hasError",
+        date_part('epoch', created) * 1000 AS "createdMillis",
+        date_part('epoch', coalesce(finished, now()) - created) * 1000 AS millis,
+        count(*) OVER () AS total
+      FROM halcyon_jobs ORDER BY finished IS NULL DESC, job_id DESC LIMIT 200
+      """;
+
+  private final SqlServices services;
+  private final SystemQueries queries;
+  private final Supplier<CatalogSnapshot> catalog;
+
+  public SqlReports(SqlServices services, Supplier<CatalogSnapshot> catalog) {
+    this.services = services;
+    this.queries = new SystemQueries(services);
+    this.catalog = catalog;
+  }
+
+  String connections() {
+    return ConnectionsJson.of(services.everywhere(), services.clock());
+  }
+
+  String statements() {
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, STATEMENTS)));
+  }
+
+  String jobs() {
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, JOBS)));
+  }
+
+  /// Also lists all `databases`, and names the `database` that is shown.
+  ///
+  /// @param name of the database; the first one is shown if it is empty or has been dropped
+  String tables(String name) {
+    CatalogSnapshot snapshot = catalog.get().whole();
+    DatabaseDescriptor named = snapshot.database(name);
+    DatabaseDescriptor database = named == null ? snapshot.database() : named;
+    return Json.object(json -> {
+      json.writeStringField("database", database.name());
+      Json.strings(
+          json,
+          "databases",
+          snapshot.databases().stream().map(DatabaseDescriptor::name).sorted().toList());
+      write(json, tablesOf(database));
+    });
+  }
+
+  private Result tablesOf(DatabaseDescriptor database) {
+    try {
+      return queries.run(database, TABLES_WITH_SIZES);
+    } catch (SqlError e) {
+      Result counters = queries.run(database, TABLES);
+      List<String> warnings = new ArrayList<>(counters.warnings());
+      warnings.add("Table sizes are unavailable: " + e.message());
+      return new Result(counters.rows(), warnings);
+    }
+  }
+
+  private static void write(JsonGenerator json, Result result) throws IOException {
+    List<Map<String, Object>> rows = result.rows();
+    Json.strings(json, "warnings", result.warnings());
+    json.writeObjectField("total", rows.isEmpty() ? 0 : rows.getFirst().get("total"));
+    Json.objects(
+        json,
+        "rows",
+        rows,
+        row -> {
+          for (Map.Entry<String, Object> column : row.entrySet()) {
+            switch (column.getKey()) {
+              case "total" -> {}
+              case "sql" ->
+                  json.writeStringField("sql", Redaction.of(column.getValue().toString()));
+              default -> json.writeObjectField(column.getKey(), column.getValue());
+            }
+          }
+        });
+  }
+}

@@ -1,0 +1,111 @@
+// Statements, connections, tables and jobs: the pages for superusers.
+import { $, clockTime, code, column, count, duration, element, note, numeric, parent, size, table } from "./dom.js";
+
+const SQL = column("Statement", "sql", text => parent("div", "clipped", code(text)), "wide");
+const name = (title, key, detail) => column(title, key, (value, row) =>
+  [element("span", value || "–", { title: value }), note(row[detail] ?? "")], "name");
+
+// A table of the first rows of a longer list. `which` says how the server chose them.
+function listing(id, which, none, columns) {
+  const draw = table(id, columns), footer = note("");
+  $(id).after(footer);
+  return ({ rows, total }) => {
+    draw(rows, none);
+    footer.textContent = total > rows.length ? `${count(rows.length)} of ${count(total)} are shown: ${which}.` : "";
+  };
+}
+
+// ---- statements
+
+export const showStatements = listing("statement-list", "those with the most total time", "No statements yet.", [
+  SQL, name("User, database", "user", "database"), numeric("Calls", "calls"),
+  numeric("Total", "totalMillis", duration), numeric("Mean", "meanMillis", duration), numeric("Max", "maxMillis", duration),
+  numeric("Rows", "rows"), numeric("Retries", "retries"), numeric("Shards/call", "fanOut")]);
+
+function breakdown(total, { millis }) {
+  const phases = Object.entries(millis).filter(([, ms]) => ms > 0);
+  const parts = phases.map(([phase, ms]) => element("span", null, { class: phase, style: `width:${100 * ms / total}%` }));
+  return [parent("div", "bar", ...parts), note(phases.map(([phase, ms]) => `${phase} ${duration(ms)}`).join(" · "))];
+}
+const TIMED = [name("User, router", "user", "router"), SQL, numeric("Time", "total", duration), column("Time breakdown", "total", breakdown)];
+const running = table("running", [column("Phase", "phase"), ...TIMED]);
+const slow = table("slow", [column("Ended", "atMillis", clockTime, "soft"), ...TIMED]);
+const conflicts = table("conflicts", [
+  column("When", "atMillis", clockTime, "soft"), name("Cause, router", "cause", "router"), column("Key", "key", code, "wide"),
+  numeric("Waited", "waitedMillis", duration),
+  column("Other transaction", "other", other => element("code", other || "–", { title: "For: halcyon admin txn show" }), "name token"),
+  column("Hint", "hint", String, "soft")]);
+
+export function showActivity({ routers }) {
+  const merged = (list, order) => routers
+    .flatMap(({ address, activity }) => activity[list].map(row =>
+      ({ ...row, router: address, total: Object.values(row.millis ?? {}).reduce((sum, ms) => sum + ms, 0) })))
+    .sort((a, b) => b[order] - a[order])
+    .slice(0, 200);
+  running(merged("running", "total"), "None at the moment.");
+  slow(merged("slow", "atMillis"), "None since the routers started.");
+  conflicts(merged("conflicts", "atMillis"), "None since the routers started.");
+}
+
+// ---- connections
+
+const blockers = row => row.blockedBy.map(pid => pid || "a transaction without a session").join(", ");
+
+function state(text, row) {
+  if (row.blockedBy.length) return [element("span", "blocked ", { class: "bad" }), note(`by ${blockers(row)}`)];
+  return element("span", text, { class: text === "active" ? "good" : text === "idle" ? "soft" : "warn" });
+}
+const WHO = name("User, database", "user", "database"), CLIENT = name("Application, client", "application", "client");
+const DOING = [column("State", "state", state, "state"), numeric("For", "stateMillis", duration), numeric("Transaction", "transactionMillis", duration), SQL];
+const connections = listing("connection-list", "blocking, blocked and active ones first", "No SQL connections.",
+  [name("PID, router", "pid", "router"), WHO, CLIENT, ...DOING]);
+const chains = table("lock-chains", [
+  column("PID", "position", (_, { pid, depth }) => element("span", depth ? `└ ${pid}` : pid, { style: `padding-left:${Math.min(depth, 6) * 12}px` })),
+  WHO, CLIENT, ...DOING]);
+
+// Lists each blocker, followed by the sessions that wait for it.
+function lockChains(rows) {
+  const listed = new Map(), blocking = new Set(rows.flatMap(row => row.blockedBy));
+  function visit(row, depth) {
+    if (listed.has(row.pid)) return;
+    listed.set(row.pid, { ...row, depth, position: listed.size });
+    rows.filter(other => other.blockedBy.includes(row.pid)).forEach(waiter => visit(waiter, depth + 1));
+  }
+  rows.filter(row => blocking.has(row.pid) && !row.blockedBy.length).forEach(row => visit(row, 0));
+  // The rest are deadlocked, or wait for a session that is not listed.
+  rows.filter(row => row.blockedBy.length).forEach(row => visit(row, 0));
+  return [...listed.values()];
+}
+
+export function showConnections(report) {
+  chains(lockChains(report.rows), "No connection is blocked.");
+  connections(report);
+}
+
+// ---- tables and jobs
+
+const tables = listing("table-list", "those with the most rows read and written", "This database has no tables.", [
+  column("Table", "name", (text, row) => [element("span", row.schema + ".", { class: "soft" }), text], "wide"),
+  numeric("Size", "bytes", size), numeric("Rows", "rows"), numeric("Full scans", "seqScans"), numeric("Index scans", "indexScans"),
+  numeric("Rows read", "read"), numeric("Inserted", "inserted"), numeric("Updated", "updated"), numeric("Deleted", "deleted")]);
+const hotKeys = table("hot-keys", [
+  column("Key", "key", code, "wide"), column("Shard", "shard", shard => `s${shard}`), numeric("Requests/s", "rate")]);
+
+export function showTables(report) {
+  const choice = $("database");
+  if (JSON.stringify([...choice.options].map(option => option.value)) !== JSON.stringify(report.databases)) {
+    choice.replaceChildren(...report.databases.map(value => element("option", value, { value })));
+    choice.value = report.database;
+  }
+  tables(report);
+}
+export const showHotKeys = report => hotKeys(report.rows, "Too few requests to sample.");
+
+function status(text, job) {
+  const kind = { succeeded: "good", failed: "bad", paused: "warn", canceled: "soft" }[text] ?? "";
+  return [element("span", text, { class: kind }), note(job.hasError && text !== "canceled" ? "SHOW JOBS has the error" : "")];
+}
+export const showJobs = listing("job-list", "unfinished and recent ones", "No schema change jobs in the last week.", [
+  column("Job", "id"), column("Status", "status", status), name("Table, user", "table", "user"), SQL,
+  column("Progress", "fraction", value => element("progress", null, { value, title: `${Math.round(100 * value)} %` })),
+  numeric("Rows", "rows"), column("Started", "createdMillis", at => new Date(at).toLocaleString(), "soft"), numeric("Time", "millis", duration)]);
