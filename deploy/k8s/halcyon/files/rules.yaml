@@ -77,11 +77,11 @@ groups:
           summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} is behind its log.
           runbook: docs/operate/runbooks.md#halcyonapplylag
       - alert: HalcyonDiskFilling
-        expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.*-node-[0-9]+"} / kubelet_volume_stats_capacity_bytes < 0.15
+        expr: halcyon_disk_free_bytes / halcyon_disk_capacity_bytes < 0.15
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Volume {{ $labels.persistentvolumeclaim }} is more than 85 % full.
+          summary: The volume of {{ or $labels.pod $labels.instance }} is more than 85 % full.
           runbook: docs/operate/runbooks.md#halcyondiskfilling
       - alert: HalcyonOpenFiles
         expr: process_files_open_files / process_files_max_files > 0.8 and on (namespace, pod) (halcyon_storage_cache_used_bytes or halcyon_router_ring_epoch)
@@ -97,3 +97,86 @@ groups:
         annotations:
           summary: "Router {{ $labels.pod }} has not received the cluster state yet: no node responds."
           runbook: docs/operate/runbooks.md#halcyonrouterwithoutring
+      - alert: HalcyonDiskAlmostFull
+        expr: halcyon_disk_free_bytes / halcyon_disk_capacity_bytes < 0.05
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The volume of {{ or $labels.pod $labels.instance }} is more than 95 % full.
+          runbook: docs/operate/runbooks.md#halcyondiskalmostfull
+      - alert: HalcyonSqlErrors
+        expr: >-
+          (sum by (namespace) (rate(halcyon_router_sql_errors_total{class=~"40|53|57"}[5m])) > 0.1)
+          / sum by (namespace) (rate(halcyon_router_sql_statement_seconds_count[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Over 5 % of SQL statements fail from conflicts, overload, timeouts or unavailability.
+          runbook: docs/operate/runbooks.md#halcyonsqlerrors
+      - alert: HalcyonSqlInternalErrors
+        expr: increase(halcyon_router_sql_errors_total{class=~"58|XX"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Router {{ or $labels.pod $labels.instance }} has returned internal or I/O errors.
+          runbook: docs/operate/runbooks.md#halcyonsqlinternalerrors
+      - alert: HalcyonConnectionsNearLimit
+        expr: halcyon_router_sql_connections / halcyon_router_sql_connections_limit > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Router {{ or $labels.pod $labels.instance }} uses over 80 % of its {{ $labels.protocol }} connections.
+          runbook: docs/operate/runbooks.md#halcyonconnectionsnearlimit
+      - alert: HalcyonConnectionsRefused
+        expr: increase(halcyon_router_sql_connections_refused_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Router {{ or $labels.pod $labels.instance }} has refused SQL connections at its own or a role's limit.
+          runbook: docs/operate/runbooks.md#halcyonconnectionsrefused
+      - alert: HalcyonCertificateExpiring
+        expr: halcyon_certificate_expiry_seconds < 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ or $labels.pod $labels.instance }}, or its CA, expires within 14 days.
+          runbook: docs/operate/runbooks.md#halcyoncertificateexpiring
+      - alert: HalcyonCertificateAlmostExpired
+        expr: halcyon_certificate_expiry_seconds < 2 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: The certificate of {{ or $labels.pod $labels.instance }}, or its CA, has expired or will within 2 days.
+          runbook: docs/operate/runbooks.md#halcyoncertificatealmostexpired
+      - alert: HalcyonBackupTooOld
+        expr: min by (namespace) (halcyon_router_backup_age_seconds > 0) > 26 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The newest backup is {{ $value | humanizeDuration }} old.
+          runbook: docs/operate/runbooks.md#halcyonbackuptooold
+      - alert: HalcyonContinuousBackupLag
+        expr: min by (namespace) (halcyon_router_backup_continuous_lag_seconds > 0) > 120
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A continuous backup is {{ $value | humanizeDuration }} behind.
+          runbook: docs/operate/runbooks.md#halcyoncontinuousbackuplag
+      - alert: HalcyonProtectedHistoryNearBound
+        expr: max by (namespace) (halcyon_router_history_protected_ratio) > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A backup or change feed has used {{ $value | humanizePercentage }} of the time for which its history is protected.
+          runbook: docs/operate/runbooks.md#halcyonprotectedhistorynearbound
+      - alert: HalcyonErasureStalled
+        expr: max by (namespace) (halcyon_router_erasure_pending_seconds) > 6 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: An erasure is unfinished after {{ $value | humanizeDuration }}.
+          runbook: docs/operate/runbooks.md#halcyonerasurestalled
+      - alert: HalcyonPlacementRuleUnmet
+        expr: max by (namespace) (halcyon_router_placement_rules_unmet) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} placement rules are not met."
+          runbook: docs/operate/runbooks.md#halcyonplacementruleunmet

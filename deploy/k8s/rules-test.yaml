@@ -1,0 +1,60 @@
+# Run with: promtool test rules deploy/k8s/rules-test.yaml
+rule_files: [halcyon/files/rules.yaml]
+tests:
+  - name: nothing fires within the thresholds
+    interval: 1m
+    input_series:
+      - {series: 'halcyon_disk_free_bytes', values: 20x30}
+      - {series: 'halcyon_disk_capacity_bytes', values: 100x30}
+      - {series: 'halcyon_router_sql_statement_seconds_count', values: 0+1000x30}
+      - {series: 'halcyon_router_sql_errors_total{class="23"}', values: 0+500x30}
+      - {series: 'halcyon_router_sql_errors_total{class="40"}', values: 0+40x30}
+      - {series: 'halcyon_router_sql_errors_total{class="XX"}', values: 3x30}
+      - {series: 'halcyon_router_sql_connections{protocol="postgres"}', values: 80x30}
+      - {series: 'halcyon_router_sql_connections_limit{protocol="postgres"}', values: 100x30}
+      - {series: 'halcyon_router_sql_connections_refused_total', values: 2x30}
+      - {series: 'halcyon_certificate_expiry_seconds', values: 1300000x30}
+      - {series: 'halcyon_router_backup_age_seconds', values: 90000x30}
+      - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 60x30}
+      - {series: 'halcyon_router_history_protected_ratio', values: 0.4x30}
+      - {series: 'halcyon_router_erasure_pending_seconds', values: 600x30}
+      - {series: 'halcyon_router_placement_rules_unmet', values: 0x25 1x4}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
+  - name: each alert fires beyond its threshold
+    interval: 1m
+    input_series:
+      - {series: 'halcyon_disk_free_bytes', values: 4x30}
+      - {series: 'halcyon_disk_capacity_bytes', values: 100x30}
+      - {series: 'halcyon_router_sql_statement_seconds_count', values: 0+1000x30}
+      - {series: 'halcyon_router_sql_errors_total{class="23"}', values: 0x30}
+      - {series: 'halcyon_router_sql_errors_total{class="40"}', values: 0+60x30}
+      - {series: 'halcyon_router_sql_errors_total{class="XX"}', values: 0x20 1x9}
+      - {series: 'halcyon_router_sql_connections{protocol="postgres"}', values: 81x30}
+      - {series: 'halcyon_router_sql_connections_limit{protocol="postgres"}', values: 100x30}
+      - {series: 'halcyon_router_sql_connections_refused_total', values: 0x28 1 1}
+      - {series: 'halcyon_certificate_expiry_seconds', values: -5x30}
+      - {series: 'halcyon_router_backup_age_seconds', values: 95000x30}
+      - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 30+60x30}
+      - {series: 'halcyon_router_history_protected_ratio', values: 0.8x30}
+      - {series: 'halcyon_router_erasure_pending_seconds', values: 22000x30}
+      - {series: 'halcyon_router_placement_rules_unmet', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="HalcyonDiskFilling"}', value: 1}
+          - {labels: '{alertname="HalcyonDiskAlmostFull"}', value: 1}
+          - {labels: '{alertname="HalcyonSqlErrors"}', value: 1}
+          - {labels: '{alertname="HalcyonSqlInternalErrors"}', value: 1}
+          - {labels: '{alertname="HalcyonConnectionsNearLimit"}', value: 1}
+          - {labels: '{alertname="HalcyonConnectionsRefused"}', value: 1}
+          - {labels: '{alertname="HalcyonCertificateExpiring"}', value: 1}
+          - {labels: '{alertname="HalcyonCertificateAlmostExpired"}', value: 1}
+          - {labels: '{alertname="HalcyonBackupTooOld"}', value: 1}
+          - {labels: '{alertname="HalcyonContinuousBackupLag"}', value: 1}
+          - {labels: '{alertname="HalcyonProtectedHistoryNearBound"}', value: 1}
+          - {labels: '{alertname="HalcyonErasureStalled"}', value: 1}
+          - {labels: '{alertname="HalcyonPlacementRuleUnmet"}', value: 1}
