@@ -178,6 +178,7 @@ final class ClusterJson {
                 .orElse(0);
     json.writeStartObject();
     json.writeNumberField("id", shard.getId());
+    json.writeNumberField("group", shard.getGroup());
     json.writeNumberField("leader", leader == null ? 0 : leader.getNode());
     json.writeNumberField("behind", Math.max(0, behind));
     json.writeNumberField(

@@ -34,7 +34,8 @@ function ring(cluster) {
     return vnode;
   });
   let at = 0;
-  const owners = cluster.shards.filter(shard => shard.share > 0);
+  // The share of a pinned shard is of its own placement group.
+  const owners = cluster.shards.filter(shard => shard.share > 0 && !shard.group);
   for (const shard of owners) {
     arcs.push(arc(at, at + shard.share, 58, 88, shard.id, `s${shard.id}: ${(100 * shard.share).toFixed(1)} %`));
     if (shard.share > 0.03) {
@@ -54,7 +55,7 @@ function shards(cluster) {
     const row = element("tr"), name = element("th", null, { scope: "row" });
     name.append(dot(colour(shard.id)), `s${shard.id}`);
     row.append(name,
-      element("td", shard.id === 0 ? "system" : (100 * shard.share).toFixed(1) + " %", { class: "number" }),
+      element("td", shard.id === 0 ? "system" : (100 * shard.share).toFixed(1) + (shard.group ? ` % of placement group ${shard.group}` : " %"), { class: "number" }),
       element("td", shard.leader ? "n" + shard.leader : "none", { class: shard.leader ? "" : "bad" }),
       element("td", shard.behind.toLocaleString("en"), { class: "number" }),
       element("td", size(shard.bytes), { class: "number" }));
