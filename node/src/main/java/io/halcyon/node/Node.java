@@ -163,7 +163,8 @@ public final class Node implements AutoCloseable {
     Room changes = Room.ofHeap(physical, pools.timer());
     this.watches = new Watches(pools.background(), changes, physical);
     ProcessResources process = new ProcessResources(config.data());
-    process.register(metrics::gauge, tls, physical);
+    // A node whose certificate has expired never learns the cluster's time.
+    process.register(metrics::gauge, tls, machine);
     this.sampler = new MetricSampler(process, physical, _ -> {});
     NodeServices services = new NodeServices(this, directory);
     this.server =

@@ -21,6 +21,8 @@ final class ConnectionsJson {
   private ConnectionsJson() {}
 
   static String of(Sessions sessions, PhysicalClock clock) {
+    // Routers that answer do so at once; waiting for the others must not add to the durations.
+    long nowMillis = clock.millis();
     // In parallel, because each waits for a router that does not answer.
     var pending = CompletableFuture.supplyAsync(sessions::list, Thread::startVirtualThread);
     Map<Integer, SortedSet<Integer>> blockers = sessions.blockers();
@@ -35,7 +37,6 @@ final class ConnectionsJson {
                     .thenComparing(each -> each.activity().state().equals("idle")))
             .limit(ROWS_MAX)
             .toList();
-    long nowMillis = clock.millis();
     return Json.object(json -> {
       Json.strings(json, "warnings", ClusterReports.unanswered(listing.silent()));
       json.writeNumberField("total", listing.sessions().size());

@@ -7,6 +7,7 @@ import io.halcyon.router.sql.SystemQueries;
 import io.halcyon.router.sql.SystemQueries.Result;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,16 +18,19 @@ import java.util.function.Supplier;
 /// The documents about SQL: the first `rows` of a `total`, and `warnings`. They come from the same
 /// views that an operator queries, so the two agree. Thread-safe; blocks.
 public final class SqlReports {
+  /// To a session without a role, `pg_roles` shows the first role under the session's name.
   private static final String STATEMENTS =
       """
-      SELECT query AS sql, rolname AS "user", datname AS database, calls, rows, retries,
+      SELECT query AS sql, CASE userid WHEN %d THEN '%s' ELSE rolname END AS "user",
+        datname AS database, calls, rows, retries,
         total_exec_time AS "totalMillis", mean_exec_time AS "meanMillis",
         max_exec_time AS "maxMillis", shards::float8 / nullif(calls, 0) AS "fanOut",
         count(*) OVER () AS total
       FROM pg_stat_statements s
         LEFT JOIN pg_roles r ON r.oid = s.userid LEFT JOIN pg_database d ON d.oid = s.dbid
       ORDER BY total_exec_time DESC LIMIT 200
-      """;
+      """
+          .formatted(RoleDescriptor.FIRST.id(), RoleDescriptor.FIRST.name());
 
   private static final String TABLES =
       """

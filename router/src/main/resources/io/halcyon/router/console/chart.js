@@ -2,10 +2,10 @@
 import { $, clockTime, dot, drawn, element, parent } from "./dom.js";
 
 // Leaves a gap for null. A lone value becomes a dot.
-function path(values, top) {
+function path(values, top, height) {
   return values.map((value, i) => {
     if (value == null) return "";
-    const point = `${i} ${(100 - 100 * value / top).toFixed(1)}`;
+    const point = `${i} ${(100 - 100 * height(value) / height(top)).toFixed(1)}`;
     return values[i - 1] == null ? `M${point}h0` : `L${point}`;
   }).join("");
 }
@@ -16,7 +16,7 @@ function roundUp(value) {
 }
 
 // Makes a chart in the element `id`. Returns a function of lines { name, ink, values } and their times.
-export function chart(id, title, format) {
+export function chart(id, title, format, height = value => value) {
   const plot = drawn("svg", { preserveAspectRatio: "none", role: "img", "aria-label": title });
   const cursor = drawn("path", { class: "cursor" });
   const legend = parent("div", "legend"), scale = parent("div", "axis"), axis = parent("div", "axis");
@@ -48,7 +48,7 @@ export function chart(id, title, format) {
     const top = roundUp(Math.max(0, ...lines.map(line => Math.max(...line.values))) || 1);
     scale.textContent = format(top);
     plot.setAttribute("viewBox", `0 0 ${times.length - 1} 100`);
-    plot.replaceChildren(...lines.map(line => drawn("path", { d: path(line.values, top), stroke: line.ink })), cursor);
+    plot.replaceChildren(...lines.map(line => drawn("path", { d: path(line.values, top, height), stroke: line.ink })), cursor);
     label();
   };
 }

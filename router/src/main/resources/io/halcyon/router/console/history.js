@@ -8,7 +8,7 @@ const outOf = (format, key, formatLimit = format) =>
   (value, row) => [format(value), element("span", ` of ${formatLimit(row[key])}`, { class: "soft" })];
 
 const requests = chart("requests-chart", "Statements and operations", perSecond);
-const latency = chart("latency-chart", "Latency", duration);
+const latency = chart("latency-chart", "Latency, logarithmic scale", duration, ms => Math.log1p(10 * ms));
 const errors = chart("errors-chart", "Errors", perSecond);
 const connections = chart("connections-chart", "SQL connections", count);
 const resources = Object.entries({

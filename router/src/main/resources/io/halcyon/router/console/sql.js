@@ -86,7 +86,7 @@ export function showConnections(report) {
 
 const tables = listing("table-list", "those with the most rows read and written", "This database has no tables.", [
   column("Table", "name", (text, row) => [element("span", row.schema + ".", { class: "soft" }), text], "wide"),
-  numeric("Size", "bytes", size), numeric("Rows", "rows"), numeric("Full scans", "seqScans"), numeric("Index scans", "indexScans"),
+  numeric("Size", "bytes", size), numeric("Estimated rows", "rows"), numeric("Full scans", "seqScans"), numeric("Index scans", "indexScans"),
   numeric("Rows read", "read"), numeric("Inserted", "inserted"), numeric("Updated", "updated"), numeric("Deleted", "deleted")]);
 const hotKeys = table("hot-keys", [
   column("Key", "key", code, "wide"), column("Shard", "shard", shard => `s${shard}`), numeric("Requests/s", "rate")]);

@@ -59,16 +59,19 @@ public final class MetricSampler implements AutoCloseable {
 
   /// All processes sample at the same moments, so that their figures add up.
   private long millisToNextSample() {
-    return INTERVAL_MILLIS - Math.floorMod(clock.millis(), INTERVAL_MILLIS) + SLACK_MILLIS;
+    long remaining = INTERVAL_MILLIS - Math.floorMod(clock.millis(), INTERVAL_MILLIS);
+    // The clock stands still while a node looks for its cluster.
+    return Math.max(INTERVAL_MILLIS / 2, remaining + SLACK_MILLIS);
   }
 
   void sample() {
     Reading now = read(clock);
+    long elapsedNanos = now.nanos() - previous.nanos();
     MetricSample.Builder sample =
         MetricSample.newBuilder()
-            .setStartMillis(previous.millis())
+            .setStartMillis(now.millis() - TimeUnit.NANOSECONDS.toMillis(elapsedNanos))
             .setEndMillis(now.millis())
-            .setElapsedNanos(now.nanos() - previous.nanos())
+            .setElapsedNanos(elapsedNanos)
             .setCpuNanos(now.cpuNanos() - previous.cpuNanos())
             .setHeapBytes(ProcessResources.heapBytes())
             .setResidentBytes(ProcessResources.residentBytes())

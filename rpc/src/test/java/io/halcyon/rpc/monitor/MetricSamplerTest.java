@@ -10,6 +10,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MetricSamplerTest {
+  /// A node's clock stands at its last known time until the node has found its cluster.
+  @Test
+  void aClockStepDoesNotStretchASample(@TempDir Path directory) {
+    FakeClock clock = new FakeClock(0);
+    try (var sampler = new MetricSampler(new ProcessResources(directory), clock, sample -> {})) {
+      clock.jumpTo(FakeClock.START_MILLIS);
+      clock.advanceMillis(5_000);
+      sampler.sample();
+
+      assertThat(sampler.history().getSamples(0).getStartMillis())
+          .isEqualTo(FakeClock.START_MILLIS);
+    }
+  }
+
   @Test
   void keepsExactlyTheLastHour(@TempDir Path directory) {
     FakeClock clock = new FakeClock();
