@@ -18,11 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,8 +70,11 @@ class PointInTimeIT {
   }
 
   /// Returns the option that names the moment before a change.
-  private String before(String change, String name) {
-    String history = halcyon("backup", "history", place());
+  private String before(String change, String name, String... options) {
+    String history =
+        halcyon(
+            Stream.concat(Stream.of("backup", "history", place()), Stream.of(options))
+                .toArray(String[]::new));
     Matcher line = Pattern.compile(change + " +" + name + " +(\\S+)").matcher(history);
     assertThat(line.find()).as(history).isTrue();
     return "--at=" + line.group(1);
@@ -292,6 +298,31 @@ class PointInTimeIT {
       halcyon("restore", "--newest", "--from=" + place, "--prefix=bucket/", key);
       assertThat(cluster.client().get("bucket/a").orElseThrow().text()).isEqualTo("saved");
     }
+  }
+
+  /// The archive was written at cluster version 15 and must never be recorded again. After its full
+  /// backup of rows 1 to 3, a row was updated, one deleted and one inserted, and the table dropped.
+  @Test
+  void aRecordedBackupStillRestores() throws IOException {
+    try (var zip =
+        new ZipInputStream(
+            Objects.requireNonNull(getClass().getResourceAsStream("continuous-15.zip")))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = Path.of(place(), entry.getName());
+        Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        Files.copy(zip, file);
+      }
+    }
+    String key =
+        "--encrypt-key-file=" + Files.writeString(directory.resolve("key"), "0f".repeat(32));
+    String at = before("dropped", "recorded.public.t", key);
+
+    restore(at, key, "--database=recorded");
+    restore(at, key, "--prefix=recorded/");
+
+    assertThat(sql("recorded", "SELECT string_agg(id || v, ' ' ORDER BY id) FROM t"))
+        .endsWith("\n1one 2second 4four");
+    assertThat(cluster.client().get("recorded/step").orElseThrow().text()).isEqualTo("3");
   }
 
   @Test
