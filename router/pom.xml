@@ -15,6 +15,8 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>txn</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>txn-wire</artifactId></dependency>
+    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>

@@ -204,13 +204,13 @@ public final class AsyncClient {
     CompletableFuture<T> future = new CompletableFuture<>();
     Threads.start(
         "halcyon-transact",
-        () -> {
+        session.inCallersTrace(() -> {
           try {
             future.complete(new TransactRun<>(session, this, options, body).run());
           } catch (RuntimeException | Error e) {
             future.completeExceptionally(e);
           }
-        });
+        }));
     return future;
   }
 

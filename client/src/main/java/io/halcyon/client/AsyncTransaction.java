@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 /// client's event loop. Thread-safe.
 public final class AsyncTransaction {
   private final Session session;
+  private final String traceparent;
   private final TransactionStream stream;
   private final RequestId request;
   private final AnchorChoice anchor;
@@ -51,6 +52,7 @@ public final class AsyncTransaction {
       AnchorChoice anchor,
       Duration timeout) {
     this.session = session;
+    this.traceparent = session.traceparent();
     this.stream = stream;
     this.request = request;
     this.anchor = anchor;
@@ -297,7 +299,12 @@ public final class AsyncTransaction {
   /// Says the first thing of all.
   CompletableFuture<Void> begin(TransactionOptions options, Optional<byte[]> decidedAt) {
     return said(
-            () -> TxnRequest.newBuilder().setBegin(TxnMessages.begin(options, request, decidedAt)))
+            () -> {
+              var message =
+                  TxnRequest.newBuilder().setBegin(TxnMessages.begin(options, request, decidedAt));
+              message.getBeginBuilder().setTraceparent(traceparent);
+              return message;
+            })
         .thenAccept(answer -> expect(answer, TxnResponse.KindCase.BEGUN));
   }
 

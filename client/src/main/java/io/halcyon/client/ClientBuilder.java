@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Collects a client's settings, beginning with {@link ClientConfig#DEFAULT}; not thread-safe.
@@ -17,6 +18,7 @@ public final class ClientBuilder {
   private int outstandingMax = ClientConfig.DEFAULT.outstandingMax();
   private int eventLoops = ClientConfig.DEFAULT.eventLoops();
   private @Nullable Tls tls;
+  private Supplier<String> traceparent = () -> "";
 
   ClientBuilder() {}
 
@@ -66,6 +68,15 @@ public final class ClientBuilder {
     return this;
   }
 
+  /// Makes the cluster's spans part of the application's traces.
+  ///
+  /// @param current returns the W3C `traceparent` of the calling thread, or an empty text; asked at
+  ///   each call, and must not block
+  public ClientBuilder traceparent(Supplier<String> current) {
+    traceparent = current;
+    return this;
+  }
+
   /// Connects in the background.
   ///
   /// @throws IllegalArgumentException if a setting is out of its range
@@ -78,6 +89,7 @@ public final class ClientBuilder {
             connectionsPerRouter,
             outstandingMax,
             eventLoops,
-            tls));
+            tls),
+        traceparent);
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A client of a Halcyon cluster.
@@ -53,7 +54,11 @@ public final class HalcyonClient implements AutoCloseable {
   }
 
   public static HalcyonClient connect(ClientConfig config) {
-    Session session = new Session(config);
+    return connect(config, () -> "");
+  }
+
+  static HalcyonClient connect(ClientConfig config, Supplier<String> traceparent) {
+    Session session = new Session(config, traceparent);
     return new HalcyonClient(
         session,
         new AsyncClient(session, config.timeout()),

@@ -22,6 +22,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
           "this client makes calls faster than the cluster answers them", Session.OVERLOAD_RETRY);
 
   private final Session session;
+  private final String traceparent;
   private final Request<T> request;
   private final long deadlineNanos;
   private final CompletableFuture<T> future = new CompletableFuture<>();
@@ -35,8 +36,14 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
 
   OperationRun(Session session, Request<T> request, long deadlineNanos) {
     this.session = session;
+    this.traceparent = session.traceparent();
     this.request = request;
     this.deadlineNanos = deadlineNanos;
+  }
+
+  @Override
+  public String traceparent() {
+    return traceparent;
   }
 
   CompletableFuture<T> future() {

@@ -20,6 +20,7 @@ final class ProgramCall implements Session.Call {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Session session;
+  private final String traceparent;
   private final OneShotRequest request;
   private final long deadlineNanos;
   private final CompletableFuture<ProgramResult> future = new CompletableFuture<>();
@@ -30,6 +31,7 @@ final class ProgramCall implements Session.Call {
   /// @param request without an id if it only reads
   ProgramCall(Session session, OneShotRequest request, Duration timeout) {
     this.session = session;
+    this.traceparent = session.traceparent();
     this.request = request;
     this.deadlineNanos = session.nowNanos() + timeout.toNanos();
     this.router = session.anyRouter();
@@ -53,7 +55,7 @@ final class ProgramCall implements Session.Call {
     var ignored =
         session
             .transactions()
-            .execute(router, request, Math.max(1, millis))
+            .execute(router, request, Math.max(1, millis), traceparent)
             .whenComplete((response, thrown) -> {
               if (thrown == null) {
                 answered(response);

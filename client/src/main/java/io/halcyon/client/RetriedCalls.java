@@ -82,7 +82,8 @@ final class RetriedCalls {
                     router,
                     method,
                     request,
-                    routers > 1 ? Math.min(left, attempt.toNanos()) : left);
+                    routers > 1 ? Math.min(left, attempt.toNanos()) : left,
+                    session.traceparent());
         preferred.set(router);
         return response;
       } catch (HalcyonException e) {

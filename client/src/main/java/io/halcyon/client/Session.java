@@ -12,6 +12,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.trace.TraceHeader;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,9 +36,11 @@ final class Session implements AutoCloseable {
   /// Enough for 100,000 calls a second that take 20 ms each.
   static final int WINDOW_PER_CONNECTION = 2048;
 
+  private static final ThreadLocal<@Nullable String> INHERITED_TRACE = new ThreadLocal<>();
   private static final Failure CLOSED = new Failure.Unavailable("the client is closed");
 
   private final ClientConfig config;
+  private final Supplier<String> traceparent;
   private final EventLoops loops;
   private final ScheduledExecutorService timers;
   private final RequestClock requestClock = new RequestClock();
@@ -58,7 +61,8 @@ final class Session implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final RandomGenerator random = Randomness.unseeded(); // guarded by itself
 
-  Session(ClientConfig config) {
+  Session(ClientConfig config, Supplier<String> traceparent) {
+    this.traceparent = traceparent;
     this.config = config;
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
@@ -83,6 +87,21 @@ final class Session implements AutoCloseable {
     this.transactions = new TransactionStreams(channels);
     this.sql = new SqlStreams(channels);
     this.unary = new UnaryCalls(channels);
+  }
+
+  /// Returns the trace context of the calling thread; empty if it has none.
+  String traceparent() {
+    String given = INHERITED_TRACE.get();
+    return given == null ? TraceHeader.checked(traceparent.get()) : given;
+  }
+
+  /// Returns a task for a thread of its own, which has the calling thread's trace context.
+  Runnable inCallersTrace(Runnable task) {
+    String caller = traceparent();
+    return () -> {
+      INHERITED_TRACE.set(caller);
+      task.run();
+    };
   }
 
   RequestId nextRequestId() {

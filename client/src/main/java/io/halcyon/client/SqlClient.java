@@ -68,7 +68,7 @@ public final class SqlClient {
     long until = session.nowNanos() + timeout.toNanos();
     for (int attempt = 0; ; attempt++) {
       int tried = router.get();
-      SqlSession opened = new SqlSession(session.sql().open(tried), options);
+      SqlSession opened = new SqlSession(session.sql().open(tried), options, session::traceparent);
       boolean usable = false;
       try {
         var timer =

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public final class SqlSession implements AutoCloseable {
 
   private final SqlStream stream;
   private final SqlOptions options;
+  private final Supplier<String> traceparent;
   private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private Transaction transaction = Transaction.NONE;
   private Consumer<SqlNotice> notices = ignored -> {};
@@ -64,7 +66,8 @@ public final class SqlSession implements AutoCloseable {
   /// Why the transaction has failed; null unless it has.
   private @Nullable SqlErrorDetail failure;
 
-  SqlSession(SqlStream stream, SqlOptions options) {
+  SqlSession(SqlStream stream, SqlOptions options, Supplier<String> traceparent) {
+    this.traceparent = traceparent;
     this.stream = stream;
     this.options = options;
   }
@@ -292,7 +295,7 @@ public final class SqlSession implements AutoCloseable {
   private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange) {
     abandonAnswer();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, mayChange);
-    stream.send(request.setId(lastId).build());
+    stream.send(request.setId(lastId).setTraceparent(traceparent.get()).build());
     current = answer;
     return answer;
   }

@@ -32,6 +32,7 @@ import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
+import io.halcyon.rpc.trace.Tracing;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
@@ -84,6 +85,7 @@ public final class Node implements AutoCloseable {
   private final Watches watches;
   private final MetricSampler sampler;
   private final NodeServer server;
+  private final Tracing tracing;
   private final HttpEndpoints http;
   private final NodeAddresses addresses;
   private final Bootstrap bootstrap;
@@ -167,6 +169,13 @@ public final class Node implements AutoCloseable {
     process.register(metrics::gauge, tls, machine);
     this.sampler = new MetricSampler(process, physical, _ -> {});
     NodeServices services = new NodeServices(this, directory);
+    // Routers decide what is sampled.
+    this.tracing =
+        Tracing.open(
+            config.traceEndpoint(),
+            0,
+            "halcyon-node",
+            config.advertiseHost().isEmpty() ? config.rpcListen() : config.advertiseHost());
     this.server =
         NodeServer.start(
             ClusterView.parse(config.rpcListen()),
@@ -178,6 +187,7 @@ public final class Node implements AutoCloseable {
                 services.history(config.replica()),
                 metrics.operations(physical),
                 sampler,
+                tracing,
                 clock::tick,
                 Room.ofHeap(physical, pools.timer()),
                 changes),
@@ -573,6 +583,7 @@ public final class Node implements AutoCloseable {
       node.close();
     }
     server.close();
+    tracing.close();
     http.close();
     peers.close();
     pools.close();

@@ -13,6 +13,7 @@ import io.halcyon.raftstorage.ratis.RaftConfig;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.tls.TlsConfig;
+import io.halcyon.rpc.trace.Tracing;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -41,7 +42,11 @@ public record NodeConfig(
     @Describe("RocksDB.") StorageConfig storage,
     @Describe("The scrubber, which verifies stored data in the background.") ScrubConfig scrub,
     @Describe("Where replicas are placed.") PlacementConfig placement,
-    @Describe("When shards split and merge.") ShardingConfig sharding) {
+    @Describe("When shards split and merge.") ShardingConfig sharding,
+    @Describe(
+            "URL of an OTLP/HTTP collector, such as "
+                + "`http://collector:4318/v1/traces`; empty for no traces.")
+        String traceEndpoint) {
   public static final NodeConfig DEFAULT =
       new NodeConfig(
           Path.of("data"),
@@ -65,11 +70,54 @@ public record NodeConfig(
 
   public NodeConfig {
     labels = Map.copyOf(labels);
+    Tracing.requireEndpoint("node.trace-endpoint", traceEndpoint);
     if (!advertiseIp.isEmpty()
         && (advertiseHost.isEmpty() || AddressBook.parse(advertiseIp) == null)) {
       throw new IllegalArgumentException(
           "node.advertise-ip must be the IP address of node.advertise-host: " + advertiseIp);
     }
+  }
+
+  /// Makes settings without traces.
+  public NodeConfig(
+      Path data,
+      String rpcListen,
+      String peerListen,
+      String httpListen,
+      String advertiseHost,
+      String advertiseIp,
+      TlsConfig tls,
+      Map<String, String> labels,
+      ClockConfig clock,
+      MembershipConfig membership,
+      LivenessConfig liveness,
+      ReplicaConfig replica,
+      RaftConfig raft,
+      PeerTransportConfig peer,
+      StorageConfig storage,
+      ScrubConfig scrub,
+      PlacementConfig placement,
+      ShardingConfig sharding) {
+    this(
+        data,
+        rpcListen,
+        peerListen,
+        httpListen,
+        advertiseHost,
+        advertiseIp,
+        tls,
+        labels,
+        clock,
+        membership,
+        liveness,
+        replica,
+        raft,
+        peer,
+        storage,
+        scrub,
+        placement,
+        sharding,
+        "");
   }
 
   /// Makes settings with the defaults of `sharding`.
@@ -132,7 +180,8 @@ public record NodeConfig(
         storage,
         scrub,
         placement,
-        policy);
+        policy,
+        traceEndpoint);
   }
 
   /// Returns a copy with other settings of the liveness lease.
@@ -155,7 +204,8 @@ public record NodeConfig(
         storage,
         scrub,
         placement,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 
   /// Returns a copy with other settings of the background check of stored data.
@@ -178,7 +228,8 @@ public record NodeConfig(
         storage,
         check,
         placement,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 
   /// Returns a copy with other settings of the placement of replicas.
@@ -201,7 +252,8 @@ public record NodeConfig(
         storage,
         scrub,
         place,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 
   /// Returns a copy with other settings of TLS.
@@ -224,7 +276,8 @@ public record NodeConfig(
         storage,
         scrub,
         placement,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 
   /// Returns a copy with other labels.
@@ -247,7 +300,8 @@ public record NodeConfig(
         storage,
         scrub,
         placement,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 
   /// Returns a copy for another place: what differs between the nodes of one machine.
@@ -271,6 +325,7 @@ public record NodeConfig(
         storage,
         scrub,
         placement,
-        sharding);
+        sharding,
+        traceEndpoint);
   }
 }

@@ -78,6 +78,7 @@ import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.tls.Tls;
+import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.engine.StoredEngine;
@@ -180,6 +181,13 @@ public final class Router implements AutoCloseable {
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
     closers.push(metrics::close);
+    Tracing tracing =
+        Tracing.open(
+            config.traceEndpoint(),
+            config.traceSampleRatio(),
+            "halcyon-router",
+            shownHost + ":" + config.listen().grpcPort());
+    closers.push(tracing::close);
     closers.push(Carriers.watch(loops.next())::close);
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
     NodeConnections connections =
@@ -198,6 +206,7 @@ public final class Router implements AutoCloseable {
             admission,
             config.transactions(),
             metrics.transactions());
+    transactions.traceWith(tracing);
     dispatcher.unblockBy(new Obstacles(transactions));
     // When the server is closed: intents and locks of what was under way are still cleaned up.
     closers.push(() -> transactions.awaitEnd(config.closeGrace()));
@@ -248,7 +257,8 @@ public final class Router implements AutoCloseable {
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
-    OpenSessions open = new OpenSessions(clock, timeouts, room, statements, this::shownAddress);
+    OpenSessions open =
+        new OpenSessions(clock, timeouts, room, statements, tracing, this::shownAddress);
     KeyNames keyNames = new KeyNames(engine, clock);
     TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress, keyNames::ofOwn);
     Siblings others = cluster.siblings(this::name);
@@ -302,6 +312,7 @@ public final class Router implements AutoCloseable {
             new TableRestores(storage, engine),
             new Erasure.Services(operators, engine, clock),
             hlc,
+            tracing,
             access,
             room,
             Room.ofTransport(clock, loops.next())));

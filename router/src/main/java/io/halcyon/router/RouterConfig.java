@@ -10,6 +10,7 @@ import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.rpc.tls.TlsConfig;
+import io.halcyon.rpc.trace.Tracing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +63,16 @@ public record RouterConfig(
     @Describe(
             "Labels of the router, for instance region=eu. Bounded-staleness reads go to the replica "
                 + "whose node shares most of them.")
-        Map<String, String> labels) {
+        Map<String, String> labels,
+    @Describe(
+            "URL of an OTLP/HTTP collector, such as "
+                + "`http://collector:4318/v1/traces`; empty for no traces.")
+        String traceEndpoint,
+    @Describe("Fraction of the requests without a `traceparent` that are traced.")
+        double traceSampleRatio) {
 
   private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
+  private static final double TRACE_SAMPLE_RATIO_DEFAULT = 0.001;
   public static final RouterConfig DEFAULT =
       new RouterConfig(
           ListenConfig.DEFAULT,
@@ -87,6 +95,11 @@ public record RouterConfig(
   public RouterConfig {
     contacts = List.copyOf(contacts);
     labels = Map.copyOf(labels);
+    Tracing.requireEndpoint("router.trace-endpoint", traceEndpoint);
+    if (!(traceSampleRatio >= 0 && traceSampleRatio <= 1)) {
+      throw new IllegalArgumentException(
+          "router.trace-sample-ratio must be from 0 to 1: " + traceSampleRatio);
+    }
     if (contacts.isEmpty()) {
       throw new IllegalArgumentException("router.contacts must name at least one node");
     }
@@ -111,7 +124,7 @@ public record RouterConfig(
     }
   }
 
-  /// Makes settings without labels.
+  /// Makes settings without labels and traces.
   public RouterConfig(
       ListenConfig listen,
       TlsConfig tls,
@@ -144,7 +157,9 @@ public record RouterConfig(
         console,
         auditAccess,
         connectionAgeMax,
-        Map.of());
+        Map.of(),
+        "",
+        TRACE_SAMPLE_RATIO_DEFAULT);
   }
 
   /// Makes settings with the default age of connections.
@@ -199,7 +214,9 @@ public record RouterConfig(
         console,
         auditAccess,
         age,
-        labels);
+        labels,
+        traceEndpoint,
+        traceSampleRatio);
   }
 
   /// Returns the same settings with other labels.
@@ -220,7 +237,9 @@ public record RouterConfig(
         console,
         auditAccess,
         connectionAgeMax,
-        others);
+        others,
+        traceEndpoint,
+        traceSampleRatio);
   }
 
   /// Returns the same settings with other contacts.
@@ -276,6 +295,8 @@ public record RouterConfig(
         newConsole,
         auditAccess,
         connectionAgeMax,
-        labels);
+        labels,
+        traceEndpoint,
+        traceSampleRatio);
   }
 }

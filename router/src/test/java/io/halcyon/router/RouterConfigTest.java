@@ -40,6 +40,8 @@ class RouterConfigTest {
           close-grace: 1s
           connection-age-max: 45s
           labels: {region: eu}
+          trace-endpoint: http://127.0.0.1:4318/v1/traces
+          trace-sample-ratio: 0.5
           audit-access: true
           console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
@@ -146,7 +148,9 @@ class RouterConfigTest {
                 new ConsoleConfig(42, Duration.ofMillis(43)),
                 true,
                 Duration.ofSeconds(45),
-                Map.of("region", "eu")));
+                Map.of("region", "eu"),
+                "http://127.0.0.1:4318/v1/traces",
+                0.5));
   }
 
   @Test

@@ -45,6 +45,10 @@ final class ClientOperation {
   }
 
   void writeTo(FrameWriter writer, int remainingMillis) {
+    String traceparent = handler.traceparent();
+    if (!traceparent.isEmpty()) {
+      writer.traceContext(traceparent);
+    }
     writer.request(id, kind, shard, epoch, remainingMillis, body, offset, bytes);
     sent = true;
     body = NONE; // a retry is the caller's, who has the body

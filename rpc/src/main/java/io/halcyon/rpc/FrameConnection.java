@@ -40,6 +40,11 @@ public final class FrameConnection implements AutoCloseable {
     ///   applied. False if it never left, and false for failures that the server answered: those
     ///   say themselves what became of it
     void failed(Failure failure, boolean sent);
+
+    /// Returns the W3C header to send with the operation; empty for none.
+    default String traceparent() {
+      return "";
+    }
   }
 
   private final String address;

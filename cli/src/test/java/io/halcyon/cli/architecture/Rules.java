@@ -90,6 +90,14 @@ final class Rules {
           .dependOnClassesThat()
           .resideInAPackage("io.micrometer..");
 
+  static final ArchRule OPENTELEMETRY =
+      noClasses()
+          .that(describe("are not OtlpTracing", type -> !outermost(type).endsWith("OtlpTracing")))
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.opentelemetry..")
+          .because("the client lacks it, and servers load it only when they trace");
+
   static final ArchRule CLOCKS =
       noClasses()
           .that()

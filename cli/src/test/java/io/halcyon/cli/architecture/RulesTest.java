@@ -26,6 +26,7 @@ class RulesTest {
         Rules.OBJECT_STORES,
         Rules.GRPC,
         Rules.MICROMETER,
+        Rules.OPENTELEMETRY,
         Rules.CLOCKS,
         Rules.RANDOM,
         Rules.SLEEP,

@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.trace.TraceHeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -42,9 +43,11 @@ public final class TransactionStreams {
 
   /// Runs a whole transaction at a router; the future fails with a {@link HalcyonException}.
   public CompletableFuture<OneShotResponse> execute(
-      int router, OneShotRequest request, long timeoutMillis) {
+      int router, OneShotRequest request, long timeoutMillis, String traceparent) {
     Answered<OneShotResponse> answered = new Answered<>();
-    stub(router, timeoutMillis).execute(request, answered);
+    TransactionsGrpc.newStub(TraceHeader.attach(ready(router), traceparent))
+        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
+        .execute(request, answered);
     return answered.future;
   }
 

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.rpc.trace.TraceHeader;
 import java.util.concurrent.TimeUnit;
 
 /// Makes single attempts of blocking calls of the key-value, lease and lock services. Thread-safe.
@@ -19,12 +20,14 @@ public final class UnaryCalls {
   ///
   /// @throws HalcyonException of which [TransactionStreams#answered] tells whether the router sent
   ///   it
-  public <Q, R> R call(int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos) {
+  public <Q, R> R call(
+      int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
     ManagedChannel channel = channels.channel(router);
     channel.resetConnectBackoff(); // the pause between attempts is the caller's
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
     try {
-      return ClientCalls.blockingUnaryCall(channel, method.descriptor, options, request);
+      return ClientCalls.blockingUnaryCall(
+          TraceHeader.attach(channel, traceparent), method.descriptor, options, request);
     } catch (StatusRuntimeException e) {
       throw new HalcyonException(
           TransactionStream.failure(e, method.descriptor.getFullMethodName()), e);

@@ -1,10 +1,13 @@
 package io.halcyon.core.wire;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// Reads one frame that {@link FrameWriter} built. Untrusted bytes: every length is checked against
 /// what is there before anything is allocated. Not thread-safe.
 public final class FrameReader {
+  private static final int TRACEPARENT_BYTES = 55;
+
   private final byte[] frame;
   private int position;
 
@@ -37,6 +40,18 @@ public final class FrameReader {
   public OpRequest nextRequest() {
     int at = position;
     int length = recordLength(FrameWriter.REQUEST_HEADER);
+    String traceparent = "";
+    if (frame[at + 13] == FrameWriter.TRACE_CONTEXT) {
+      int bytes = length - FrameWriter.REQUEST_HEADER;
+      traceparent =
+          new String(
+              frame,
+              position - bytes,
+              Math.min(bytes, TRACEPARENT_BYTES),
+              StandardCharsets.US_ASCII);
+      at = position;
+      length = recordLength(FrameWriter.REQUEST_HEADER);
+    }
     int shard = (int) OpRequest.INT.get(frame, at + 14);
     long epoch = (long) OpRequest.LONG.get(frame, at + 18);
     if (shard < 0 || epoch < 0) {
@@ -50,7 +65,8 @@ public final class FrameReader {
         (int) OpRequest.INT.get(frame, at + 26),
         frame,
         at + 4 + FrameWriter.REQUEST_HEADER,
-        length - FrameWriter.REQUEST_HEADER);
+        length - FrameWriter.REQUEST_HEADER,
+        traceparent);
   }
 
   /// @throws MalformedFrameException if the record does not fit

@@ -1,18 +1,19 @@
 package io.halcyon.core.wire;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// Builds one frame: `version (1) | hlc (8) | records`.
 ///
-/// A request record: `length (4) | id (8) | kind (1) | flags (1, zero) | shard (4) | epoch (8) |
-/// deadline millis (4) | body`. A reply record: `length (4) | id (8) | failed (1) | body`. Lengths
-/// count what follows them; numbers are big-endian. Not thread-safe; reusable after {@link
-/// #finish}.
+/// A request record: `length (4) | id (8) | kind (1) | flags (1) | shard (4) | epoch (8) | deadline
+/// millis (4) | body`. A reply record: `length (4) | id (8) | failed (1) | body`. Lengths count
+/// what follows them; numbers are big-endian. Not thread-safe; reusable after {@link #finish}.
 public final class FrameWriter {
   public static final byte VERSION = 1;
   static final int FRAME_HEADER = 9;
   static final int REQUEST_HEADER = 26;
   static final int REPLY_HEADER = 9;
+  static final byte TRACE_CONTEXT = 1;
   private static final int INITIAL_BYTES = 1024;
 
   private byte[] buffer = new byte[INITIAL_BYTES];
@@ -37,6 +38,16 @@ public final class FrameWriter {
     OpRequest.LONG.set(buffer, at + 18, epoch);
     OpRequest.INT.set(buffer, at + 26, deadlineMillis);
     System.arraycopy(body, offset, buffer, at + 4 + REQUEST_HEADER, bodyLength);
+  }
+
+  /// Gives the next request a W3C `traceparent`, in a flagged record of its own. A router of an
+  /// earlier release refuses that record under an id that no request has, and serves the request.
+  public void traceContext(String traceparent) {
+    int at = length;
+    byte[] body = traceparent.getBytes(StandardCharsets.US_ASCII);
+    request(0, OpKind.TXN_CALL, 0, 0, 0, body, 0, body.length);
+    buffer[at + 13] = TRACE_CONTEXT;
+    count--;
   }
 
   public void reply(long id, boolean failed, byte[] body, int offset, int bodyLength) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param shard the shard it is routed to; 0 from clients
 /// @param epoch the ring epoch it was routed with; 0 from clients
 /// @param deadlineMillis milliseconds the sender will wait from now
+/// @param traceparent the W3C header of the sender's span; empty for none
 public record OpRequest(
     long id,
     OpKind kind,
@@ -26,7 +27,8 @@ public record OpRequest(
     int deadlineMillis,
     byte[] buffer,
     int bodyOffset,
-    int bodyLength) {
+    int bodyLength,
+    String traceparent) {
   static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   static final VarHandle INT =
@@ -63,6 +65,19 @@ public record OpRequest(
         throw new MalformedFrameException("PUT key of " + keyLength + " bytes exceeds its body");
       }
     }
+  }
+
+  /// Makes one that is not traced.
+  public OpRequest(
+      long id,
+      OpKind kind,
+      int shard,
+      long epoch,
+      int deadlineMillis,
+      byte[] buffer,
+      int bodyOffset,
+      int bodyLength) {
+    this(id, kind, shard, epoch, deadlineMillis, buffer, bodyOffset, bodyLength, "");
   }
 
   /// GET: the timestamp to read at, 0 for a linearizable read now.

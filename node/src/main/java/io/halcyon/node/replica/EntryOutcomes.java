@@ -61,6 +61,7 @@ final class EntryOutcomes {
 
   private void finish(LeaderState state, InFlightEntry entry, boolean applied) {
     for (PendingWrite write : entry.writes) {
+      replica.replicationSpans().record(write.span(), entry);
       for (int stripe : write.stripes()) {
         state.pending.end(stripe, applied ? write.commitTimestamp() : 0);
       }

@@ -1,5 +1,6 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 
@@ -7,6 +8,15 @@ import io.halcyon.txn.participant.Response;
 sealed interface HostedCall {
   /// Returns the liveness session in which it arrived (rule C3).
   long session();
+
+  /// Returns the span of the request; a single read has none of its own.
+  default TraceSpan span() {
+    return switch (this) {
+      case Remote remote -> remote.reply().span();
+      case Write write -> write.write().span();
+      case Read _ -> TraceSpan.NONE;
+    };
+  }
 
   /// A coordinator's request.
   ///

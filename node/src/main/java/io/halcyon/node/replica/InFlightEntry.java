@@ -29,6 +29,8 @@ final class InFlightEntry {
 
   long firstTimestamp;
   long lastTimestamp;
+  long proposedNanos;
+  long replicationNanos;
   ReplicatedLog.@Nullable Outcome outcome;
   private @Nullable List<Runnable> waiters = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import io.halcyon.raftstorage.engine.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
@@ -75,6 +76,8 @@ final class ParticipantHost {
   private final StagedLoads loads;
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents;
+  // Calls that are answered while an entry lands have waited for it.
+  private @Nullable InFlightEntry landing;
   private long lastCall;
   private int proposalsInLog;
   private long usedNanos;
@@ -218,14 +221,16 @@ final class ParticipantHost {
   }
 
   /// The fate of an entry is known.
-  void landed(List<Long> proposals, boolean applied) {
-    proposalsInLog -= proposals.size();
-    for (long proposal : proposals) {
+  void landed(InFlightEntry entry, boolean applied) {
+    landing = entry;
+    proposalsInLog -= entry.proposals.size();
+    for (long proposal : entry.proposals) {
       land(proposal, applied);
     }
     if (applied) {
       step(new Input.BoundMoved());
     }
+    landing = null;
   }
 
   /// Returns whether a proposal is in an entry whose fate it has not been told.
@@ -291,6 +296,7 @@ final class ParticipantHost {
         loads.answered(reply.call());
         HostedCall call = calls.remove(reply.call());
         if (call != null) {
+          trace(call.span(), reply);
           answers.answer(call, reply.response(), reply.shown(), reply.lockWaitMillis());
         }
       }
@@ -310,6 +316,13 @@ final class ParticipantHost {
         // The entry lands like any other, and moves the bound.
         var _ = replica.own().renewBound();
       }
+    }
+  }
+
+  private void trace(TraceSpan span, Effect.Reply reply) {
+    span.set("halcyon.lock_wait_millis", reply.lockWaitMillis());
+    if (landing != null) {
+      replica.replicationSpans().record(span, landing);
     }
   }
 

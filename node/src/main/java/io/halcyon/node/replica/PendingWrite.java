@@ -2,6 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestBinding;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,6 +54,10 @@ final class PendingWrite {
 
   boolean allowedIn(long term) {
     return requiredTerm == 0 || requiredTerm == term;
+  }
+
+  TraceSpan span() {
+    return reply.span();
   }
 
   Command command() {

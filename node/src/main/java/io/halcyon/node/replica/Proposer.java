@@ -317,7 +317,7 @@ final class Proposer {
     InFlightEntry entry;
     while ((entry = landed.poll()) != null) {
       if (entry.host == participant) {
-        participant.landed(entry.proposals, entry.outcome instanceof Outcome.Applied);
+        participant.landed(entry, entry.outcome instanceof Outcome.Applied);
       }
     }
   }
@@ -564,7 +564,9 @@ final class Proposer {
                 // Before anybody can take the entry for done.
                 replica.distrust(leader);
               }
-              backlog.replicated(serving.nowNanos() - proposedNanos);
+              entry.proposedNanos = proposedNanos;
+              entry.replicationNanos = serving.nowNanos() - proposedNanos;
+              backlog.replicated(entry.replicationNanos);
               entry.outcome = known;
               replica.completed(leader);
             });

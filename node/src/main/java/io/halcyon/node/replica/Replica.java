@@ -72,6 +72,7 @@ public final class Replica {
   private final Listener listener;
   private final Proposer proposer;
   private final Reads reads;
+  private final ReplicationSpans replicationSpans;
   private final FollowerReads followerReads;
   private final OwnWrites own;
   private final EntryOutcomes outcomes;
@@ -108,6 +109,7 @@ public final class Replica {
     this.proposer = new Proposer(this, serving, config, evaluation);
     this.reads = new Reads(this, serving, evaluation, config.queuedOpsMax());
     this.followerReads = new FollowerReads(this, serving, evaluation, config.queuedOpsMax());
+    this.replicationSpans = new ReplicationSpans(serving::nowNanos);
     this.own = new OwnWrites(this, serving);
     this.outcomes = new EntryOutcomes(this, serving);
   }
@@ -437,6 +439,10 @@ public final class Replica {
 
   ReplicaMetrics metrics() {
     return metrics;
+  }
+
+  ReplicationSpans replicationSpans() {
+    return replicationSpans;
   }
 
   Proposer proposer() {

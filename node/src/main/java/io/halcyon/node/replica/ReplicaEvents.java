@@ -168,6 +168,7 @@ final class ReplicaEvents implements LogListener {
   @Override
   public void synced(long nanos) {
     replica.metrics().synced(nanos);
+    replica.replicationSpans().synced(nanos);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.trace.TraceSpan;
 
 /// Receives the answer of an operation, exactly once, on any thread.
 public interface Reply {
@@ -13,5 +14,10 @@ public interface Reply {
   /// @return false if there is none: that was the answer
   default boolean reserve(long bytes) {
     return true;
+  }
+
+  /// Returns the span of the request.
+  default TraceSpan span() {
+    return TraceSpan.NONE;
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
@@ -53,7 +54,12 @@ public final class NodeServer implements AutoCloseable {
                     FrameHop.SHARDS,
                     () ->
                         new ShardFrames(
-                            replicas, clock, services.reading(), scans, services.metrics())))
+                            replicas,
+                            clock,
+                            services.reading(),
+                            scans,
+                            services.metrics(),
+                            services.tracing())))
             .blocking(new MembershipService(services.membership(), streams).bindService())
             .blocking(new MetricHistoriesService(services.sampler()).bindService())
             .blocking(new RoutersService(streams).bindService())
@@ -80,6 +86,7 @@ public final class NodeServer implements AutoCloseable {
       NodeHistoryService.Host history,
       OperationMetrics metrics,
       MetricSampler sampler,
+      Tracing tracing,
       LongSupplier reading,
       Room answers,
       Room changes) {}

@@ -10,6 +10,7 @@ import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.replica.Reply;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.Responder;
+import io.halcyon.rpc.trace.Tracing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class ShardFrames implements FrameHandler {
   private final LongSupplier reading;
   private final Executor scans;
   private final OperationMetrics metrics;
+  private final Tracing tracing;
   private final List<Replica> touched = new ArrayList<>();
 
   // Whether the frame under way has had a read, and when its first.
@@ -49,7 +51,9 @@ final class ShardFrames implements FrameHandler {
       HlcClock clock,
       LongSupplier reading,
       Executor scans,
-      OperationMetrics metrics) {
+      OperationMetrics metrics,
+      Tracing tracing) {
+    this.tracing = tracing;
     this.replicas = replicas;
     this.clock = clock;
     this.reading = reading;
@@ -59,7 +63,8 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public void handle(OpRequest request, Responder responder) {
-    Reply reply = metrics.timed(request.unbound().kind(), responder);
+    Reply reply =
+        TracedReply.of(tracing, request, metrics.timed(request.unbound().kind(), responder));
     ReplicaSet hosted = replicas.get();
     Replica replica = hosted == null ? null : hosted.find(request.shard());
     if (replica == null) {

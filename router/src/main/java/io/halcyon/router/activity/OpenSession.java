@@ -3,8 +3,11 @@ package io.halcyon.router.activity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
@@ -57,6 +60,12 @@ public final class OpenSession implements AutoCloseable {
     void cutOff();
   }
 
+  /// What a statement does.
+  @FunctionalInterface
+  public interface Work<E extends Exception> {
+    void run() throws E;
+  }
+
   private final OpenSessions all;
   private final SqlSession session;
   private final Identity who;
@@ -64,6 +73,7 @@ public final class OpenSession implements AutoCloseable {
   private final Control control;
   private final long openedMillis;
   private final RequestRoom room;
+  private final SessionTraces traces;
   private final TableUses tables = new TableUses();
   private volatile boolean closed;
   private volatile @Nullable Runnable awaited;
@@ -93,6 +103,7 @@ public final class OpenSession implements AutoCloseable {
     this.all = all;
     this.session = session;
     this.who = session.identity();
+    this.traces = new SessionTraces(all.tracing, who);
     this.client = client;
     this.control = control;
     this.openedMillis = all.clock.millis();
@@ -178,9 +189,43 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
+  /// Runs a statement as {@link #begin} does, in a span if it is sampled.
+  ///
+  /// @param traceparent that came beside the text; may be empty
+  public <E extends Exception> void run(String sql, String traceparent, Work<E> work) throws E {
+    try (var _ = begin(sql)) {
+      traced(sql, traceparent, work);
+    }
+  }
+
+  private <E extends Exception> void traced(String sql, String traceparent, Work<E> work) throws E {
+    TraceSpan span = traces.begin(sql, traceparent, session.state() != SqlSession.State.IDLE);
+    if (!span.sampled()) {
+      work.run();
+      return;
+    }
+    CurrentSpan.set(span);
+    try {
+      work.run();
+    } catch (SqlError e) {
+      span.fail(e.sqlState());
+      throw e;
+    } finally {
+      CurrentSpan.set(TraceSpan.NONE);
+      span.end();
+    }
+  }
+
+  /// Commits the implicit transaction, as a statement of its own.
+  public void endImplicit() {
+    try (var _ = commit()) {
+      traced("COMMIT", "", () -> session.statistics().commit(session::endImplicit));
+    }
+  }
+
   /// The transaction around the statements so far is committed, until the result is closed. The
   /// last of them stays the session's statement.
-  public synchronized RunningStatement commit() {
+  private synchronized RunningStatement commit() {
     RunningStatement begun = all.statements.begin(who, "COMMIT");
     running = begun;
     return begun;

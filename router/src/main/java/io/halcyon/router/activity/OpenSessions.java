@@ -2,6 +2,7 @@ package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import java.util.Map;
@@ -16,6 +17,7 @@ public final class OpenSessions {
   final Timeouts timeouts;
   final Room room;
   final StatementLog statements;
+  final Tracing tracing;
   final Supplier<String> router;
   private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
 
@@ -25,8 +27,10 @@ public final class OpenSessions {
       Timeouts timeouts,
       Room room,
       StatementLog statements,
+      Tracing tracing,
       Supplier<String> router) {
     this.room = room;
+    this.tracing = tracing;
     this.clock = clock;
     this.timeouts = timeouts;
     this.statements = statements;

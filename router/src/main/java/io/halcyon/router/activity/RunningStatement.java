@@ -2,10 +2,13 @@ package io.halcyon.router.activity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.storage.WaitTimer;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -167,7 +170,14 @@ public final class RunningStatement implements AutoCloseable {
 
   /// Every lock wait ends here, on the session's thread.
   private void lockWaitEnded(LockKind kind, long startNanos, long waitedNanos) {
-    log.lockWaitEnded(who, kind, startNanos - beganNanos, waitedNanos);
+    TraceSpan span = CurrentSpan.get();
+    if (span.sampled()) {
+      var _ =
+          span.past(
+              "lock wait " + kind.name().toLowerCase(Locale.ROOT),
+              clock.monotonicNanos() - startNanos,
+              waitedNanos);
+    }
   }
 
   /// Returns null unless it waits for a lock now.

@@ -60,15 +60,6 @@ public final class StatementLog {
     return statement;
   }
 
-  void lockWaitEnded(Identity who, LockKind kind, long offsetNanos, long nanos) {
-    log.atDebug()
-        .addKeyValue("session", who.processId())
-        .addKeyValue("kind", kind)
-        .addKeyValue("afterMillis", TimeUnit.NANOSECONDS.toMillis(offsetNanos))
-        .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(nanos))
-        .log("lock wait ended");
-  }
-
   void ended(RunningStatement statement, long nanos) {
     running.remove(statement);
     if (statement.executes()) {

@@ -2,6 +2,7 @@ package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ public interface Completion {
   void ok(byte[] body);
 
   void failed(Failure failure);
+
+  /// Returns the span of the request.
+  default TraceSpan span() {
+    return TraceSpan.NONE;
+  }
 
   /// Returns whether anybody still waits; if not, no further try is made.
   default boolean wanted() {
@@ -37,6 +43,11 @@ public interface Completion {
       @Override
       public void failed(Failure failure) {
         refused.accept(failure);
+      }
+
+      @Override
+      public TraceSpan span() {
+        return whole.span();
       }
 
       @Override

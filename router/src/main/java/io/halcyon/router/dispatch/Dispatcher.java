@@ -233,7 +233,7 @@ public final class Dispatcher {
         operation.body,
         operation.offset,
         operation.length,
-        told);
+        operation.span.sampled() ? TracedAttempt.start(operation, view.current(), told) : told);
   }
 
   private @Nullable ShardRoute locate(Operation operation) {

@@ -9,6 +9,7 @@ import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.trace.TraceSpan;
 import org.jspecify.annotations.Nullable;
 
 /// One operation on its way: what to send, and where its tries stand. Made by whoever asks, then
@@ -43,6 +44,11 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// Whether the first try may go to any replica.
   boolean anyReplica;
 
+  /// The parent of the spans of its tries, and what they are called after.
+  TraceSpan span;
+
+  String name;
+
   int attempts;
   int pauses;
   int redirects;
@@ -66,6 +72,8 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.length = length;
     this.deadlineNanos = deadlineNanos;
     this.completion = completion;
+    this.span = completion.span();
+    this.name = kind.name();
     this.large = kind.writes() && length > Room.SMALL_BYTES;
   }
 
@@ -110,6 +118,13 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   boolean askedAnyReplica() {
     return anyReplica && attempts == 1;
+  }
+
+  /// Traces its tries under another span than its completion's.
+  public Operation tracedIn(TraceSpan parent, String request) {
+    span = parent;
+    name = request;
+    return this;
   }
 
   void begin(Dispatcher owner) {

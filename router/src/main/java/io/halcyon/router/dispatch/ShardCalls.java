@@ -10,6 +10,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.CurrentSpan;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +101,10 @@ public final class ShardCalls {
           }
         };
     Operation operation =
-        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient().outOfTurn();
+        new Operation(kind, body, 0, body.length, deadline(), whenDone)
+            .patient()
+            .outOfTurn()
+            .tracedIn(CurrentSpan.get(), call.getKindCase().name());
     dispatcher.sendToShard(
         call.getShardFragment().getFollowerRead() ? operation.fromAnyReplica() : operation,
         shard,

@@ -8,6 +8,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -71,6 +72,11 @@ final class AtomicCall implements Completion {
             .boundTo(binding),
         shards.iterator().next(),
         map.epoch());
+  }
+
+  @Override
+  public TraceSpan span() {
+    return completion.span();
   }
 
   @Override

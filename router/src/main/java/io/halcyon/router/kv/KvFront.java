@@ -13,6 +13,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -176,6 +177,11 @@ public final class KvFront {
       events.failed(operation, failure, dispatcher.nowNanos() - startNanos);
       completion.failed(failure);
       leave();
+    }
+
+    @Override
+    public TraceSpan span() {
+      return completion.span();
     }
 
     @Override

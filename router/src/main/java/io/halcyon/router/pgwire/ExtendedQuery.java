@@ -333,9 +333,12 @@ final class ExtendedQuery {
       portal.execution = session.statistics().begin(statement, portal.parsed.text());
     }
     SessionStatistics.Execution execution = portal.execution;
-    try (var _ = open.begin(portal.parsed.sql())) {
+    try {
       execution.resume();
-      execute(portal, statement, most, !portal.equals(undescribed));
+      open.run(
+          portal.parsed.sql(),
+          "",
+          () -> execute(portal, statement, most, !portal.equals(undescribed)));
       execution.pause();
       if (portal.cursor == null) {
         execution.finish();

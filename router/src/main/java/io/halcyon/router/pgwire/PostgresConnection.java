@@ -452,10 +452,13 @@ final class PostgresConnection implements OpenSession.Control {
     private void query(String sql) {
       extended.simpleQueryBegins();
       client.use(new int[0], true);
-      try (var _ = open.begin(sql)) {
-        open.room().awaitParsing(sql);
-        session.query(sql, client);
-      }
+      open.run(
+          sql,
+          "",
+          () -> {
+            open.room().awaitParsing(sql);
+            session.query(sql, client);
+          });
       if (session.state() == SqlSession.State.IDLE) {
         extended.transactionEnded();
       }
@@ -465,9 +468,7 @@ final class PostgresConnection implements OpenSession.Control {
       extended.synced();
       client.skipToSync(false);
       if (session.state() == SqlSession.State.IMPLICIT) {
-        try (var _ = open.commit()) {
-          session.statistics().commit(session::endImplicit);
-        }
+        open.endImplicit();
       }
       if (session.state() == SqlSession.State.IDLE) {
         extended.transactionEnded();

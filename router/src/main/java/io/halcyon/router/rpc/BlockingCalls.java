@@ -10,6 +10,8 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.BlockingTransactions.Requester;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -65,7 +67,12 @@ final class BlockingCalls {
       }
       List<KeyUse> needed = uses.get();
       Requester requester = new Requester(guard.role(), UnaryCalls.deadlineMillis());
-      Runnable serve = () -> serve(() -> work.accept(requester), observer);
+      TraceSpan span = TracedCalls.span();
+      Runnable serve =
+          () -> {
+            CurrentSpan.set(span);
+            serve(() -> work.accept(requester), observer);
+          };
       guard.judge(() -> needed, () -> Thread.ofVirtual().name("halcyon-kv").start(serve), fail);
     } catch (HalcyonException e) {
       fail.accept(e.failure());

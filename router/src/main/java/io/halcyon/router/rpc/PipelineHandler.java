@@ -8,15 +8,20 @@ import io.halcyon.router.kv.KvFront;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.Responder;
+import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.trace.Tracing;
+import java.util.Locale;
 
 /// Serves a client's batching stream: each operation goes to the front on the stream's event loop.
 final class PipelineHandler implements FrameHandler {
   private final KvFront front;
   private final KeyGuard guard;
   private final HlcExchange hlc;
+  private final Tracing tracing;
   private volatile boolean closed;
 
-  PipelineHandler(KvFront front, KeyGuard guard, HlcExchange hlc) {
+  PipelineHandler(KvFront front, KeyGuard guard, HlcExchange hlc, Tracing tracing) {
+    this.tracing = tracing;
     this.front = front;
     this.guard = guard;
     this.hlc = hlc;
@@ -24,18 +29,30 @@ final class PipelineHandler implements FrameHandler {
 
   @Override
   public void handle(OpRequest request, Responder responder) {
+    TraceSpan span =
+        tracing.enabled()
+            ? tracing.request(
+                "kv " + request.kind().name().toLowerCase(Locale.ROOT), request.traceparent())
+            : TraceSpan.NONE;
     front.submit(
         request,
         guard,
         new Completion() {
           @Override
           public void ok(byte[] body) {
+            span.end();
             responder.ok(body);
           }
 
           @Override
           public void failed(Failure failure) {
+            span.end(failure);
             responder.fail(failure);
+          }
+
+          @Override
+          public TraceSpan span() {
+            return span;
           }
 
           @Override

@@ -28,6 +28,7 @@ import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -58,6 +59,7 @@ public final class RouterServer implements AutoCloseable {
       TableRestores tables,
       Erasure.Services erasures,
       HlcExchange hlc,
+      Tracing tracing,
       Access access,
       Room room,
       Room incoming) {}
@@ -87,6 +89,7 @@ public final class RouterServer implements AutoCloseable {
     RpcServer server =
         RpcServer.builder(config, loops)
             .connectionAgeMax(connectionAgeMax)
+            .intercept(new TracedCalls(services.tracing()))
             .intercept(new Doorkeeper(access, loops))
             .service(
                 frames.bind(
@@ -94,7 +97,10 @@ public final class RouterServer implements AutoCloseable {
                     FrameHop.KV,
                     () ->
                         new PipelineHandler(
-                            services.front(), access.guard(Doorkeeper.caller()), services.hlc())))
+                            services.front(),
+                            access.guard(Doorkeeper.caller()),
+                            services.hlc(),
+                            services.tracing())))
             .service(
                 ServerInterceptors.intercept(
                     new TransactionsService(

@@ -54,7 +54,7 @@ final class SqlService extends SqlGrpc.SqlImplBase {
     @Override
     public void onNext(SqlRequest request) {
       if (session != null) {
-        session.received(request);
+        session.received(TracedCalls.withParent(request));
       }
     }
 

@@ -27,6 +27,7 @@ import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionSession;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.LongFunction;
 
 /// The public service of transactions. Runs on event loops; never blocks.
@@ -68,6 +69,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
     // Set before anything is answered; callbacks of one call come one after another.
     OneShots.Running[] running = {() -> {}};
+    TraceSpan span = TracedCalls.span();
     if (observer instanceof ServerCallStreamObserver<OneShotResponse> call) {
       call.setOnCancelHandler(() -> running[0].cancel());
     }
@@ -78,6 +80,11 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
             ClientAddress.current(),
             guard(),
             new OneShots.Reply() {
+              @Override
+              public TraceSpan span() {
+                return span;
+              }
+
               @Override
               public void answered(OneShotResponse response) {
                 observer.onNext(response);
@@ -172,7 +179,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private record Ear(TransactionSession session) implements StreamObserver<TxnRequest> {
     @Override
     public void onNext(TxnRequest request) {
-      session.received(request);
+      session.received(TracedCalls.withParent(request));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.kv.KvFront;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,7 +48,10 @@ final class UnaryCalls {
     try {
       byte[] bytes = body.get();
       OpRequest request = new OpRequest(0, kind, 0, 0, deadlineMillis(), bytes, 0, bytes.length);
-      front.submit(request, access.guard(Doorkeeper.caller()), new Answer<>(decoder, observer));
+      front.submit(
+          request,
+          access.guard(Doorkeeper.caller()),
+          new Answer<>(decoder, observer, TracedCalls.span()));
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
     } catch (MalformedFrameException e) {
@@ -77,7 +81,8 @@ final class UnaryCalls {
     return Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE);
   }
 
-  private record Answer<R>(Decoder<R> decoder, StreamObserver<R> observer) implements Completion {
+  private record Answer<R>(Decoder<R> decoder, StreamObserver<R> observer, TraceSpan span)
+      implements Completion {
     @Override
     public void ok(byte[] body) {
       R response;

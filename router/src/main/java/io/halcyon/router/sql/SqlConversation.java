@@ -315,9 +315,7 @@ public final class SqlConversation implements OpenSession.Control {
       }
       shown.room().awaitParsing(sql);
       if (request.hasExecute()) {
-        try (var _ = shown.begin(sql)) {
-          execute(execute, session, client);
-        }
+        shown.run(sql, request.getTraceparent(), () -> execute(execute, session, client));
       } else {
         client.send(
             SqlResponse.newBuilder().setDescription(describe(request.getDescribe(), session)));

@@ -8,6 +8,8 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -108,7 +110,13 @@ final class Asker {
       tellLockTimeout();
     }
     LockWaitMeter waits = new LockWaitMeter();
-    driver.strand().execute(() -> say(statement, share, waits, answered));
+    TraceSpan span = CurrentSpan.get();
+    driver
+        .strand()
+        .execute(() -> {
+          driver.traceIn(span);
+          say(statement, share, waits, answered);
+        });
     return OpenSession.awaiting(
         () -> RunningStatement.during(phase(statement), waits, () -> await(answered)),
         () -> driver.strand().execute(this::reminded));

@@ -19,6 +19,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.kv.AcrossShards;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.rpc.ProgramResults;
+import io.halcyon.rpc.trace.TraceSpan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -141,6 +142,11 @@ public final class KvPrograms implements AcrossShards {
         plan.binding,
         oneShots.millisUntil(deadlineNanos),
         new OneShots.Reply() {
+          @Override
+          public TraceSpan span() {
+            return completion.span();
+          }
+
           @Override
           public void answered(OneShotResponse response) {
             CallResult result;

@@ -2,6 +2,7 @@ package io.halcyon.router.transact;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -20,6 +21,11 @@ final class MeteredCalls {
       @Override
       public void waitedForLocks(long millis) {
         reply.waitedForLocks(millis);
+      }
+
+      @Override
+      public TraceSpan span() {
+        return reply.span();
       }
 
       @Override

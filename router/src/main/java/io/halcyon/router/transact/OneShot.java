@@ -95,6 +95,7 @@ final class OneShot {
     this.reply = new Leaving(reply, share);
     this.driver = transactions.begin(strand, settings, start, origin);
     driver.readInto(share);
+    driver.traceIn(reply.span());
     this.run = newRun();
   }
 

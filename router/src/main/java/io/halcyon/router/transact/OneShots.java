@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.kv.Admission;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Key;
@@ -28,6 +29,11 @@ public final class OneShots {
 
   /// Takes the end of a program; called once, on an event loop or at once.
   public interface Reply {
+    /// Returns the span of the request.
+    default TraceSpan span() {
+      return TraceSpan.NONE;
+    }
+
     void answered(OneShotResponse response);
 
     void failed(Failure failure);
@@ -58,6 +64,11 @@ public final class OneShots {
     }
     Reply released =
         new Reply() {
+          @Override
+          public TraceSpan span() {
+            return reply.span();
+          }
+
           @Override
           public void answered(OneShotResponse response) {
             admission.release(bytes);

@@ -9,6 +9,8 @@ import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
@@ -177,6 +179,12 @@ final class QuerySnapshot implements ReadOnlySnapshot {
       this.open = open;
       this.done = done;
       this.observer = observer;
+    }
+
+    /// Asked on the session's thread, when the request is sent.
+    @Override
+    public TraceSpan span() {
+      return CurrentSpan.get();
     }
 
     @Override

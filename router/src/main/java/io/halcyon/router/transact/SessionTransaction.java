@@ -65,10 +65,10 @@ final class SessionTransaction {
   static SessionTransaction begin(
       Transactions transactions, Strand strand, TxnBegin begin, String client, long role) {
     Beginning beginning = Beginning.of(begin, transactions, client);
-    return new SessionTransaction(
-        transactions,
-        transactions.begin(strand, beginning.settings(), beginning.start(), beginning.origin()),
-        role);
+    TransactionDriver driver =
+        transactions.begin(strand, beginning.settings(), beginning.start(), beginning.origin());
+    driver.traceAs(transactions.tracing().request("kv transaction", begin.getTraceparent()));
+    return new SessionTransaction(transactions, driver, role);
   }
 
   /// Returns why it is over; null as long as it goes on.

@@ -9,6 +9,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txnwire.TxnCodec;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class ShardCalls {
   /// Takes what comes of a request: one call, on an event loop or at once.
   interface Reply {
+    /// Returns the span of the request.
+    default TraceSpan span() {
+      return TraceSpan.NONE;
+    }
+
     void answered(Response response);
 
     /// Called just before {@link #answered}, with the time that the request spent in lock queues.
@@ -74,6 +80,7 @@ final class ShardCalls {
       operation =
           new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient();
     }
+    var _ = operation.tracedIn(reply.span(), request.getClass().getSimpleName());
     dispatcher.sendToShard(reads ? operation.outOfTurn() : operation, shard.value(), epoch);
   }
 

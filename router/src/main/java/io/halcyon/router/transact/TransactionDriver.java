@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -80,6 +81,8 @@ final class TransactionDriver {
   private @Nullable TrafficMeter meter;
   private @Nullable FanOut fanOut;
   private @Nullable Share share;
+  private TraceSpan span = TraceSpan.NONE;
+  private boolean ownsSpan;
 
   TransactionDriver(
       Transactions transactions,
@@ -196,6 +199,17 @@ final class TransactionDriver {
   /// Has large rows take their room by a share from now on; null for none.
   void readInto(@Nullable Share by) {
     share = by;
+  }
+
+  /// Traces its requests under a span from now on.
+  void traceIn(TraceSpan parent) {
+    span = parent;
+  }
+
+  /// The same for a span that ends with the transaction.
+  void traceAs(TraceSpan own) {
+    span = own;
+    ownsSpan = true;
   }
 
   /// All keys that there may be in a span have one token.
@@ -333,6 +347,14 @@ final class TransactionDriver {
           @Override
           public void waitedForLocks(long millis) {
             waitedMillis = millis;
+          }
+
+          @Override
+          public TraceSpan span() {
+            return send.request() instanceof Request.Heartbeat
+                    || send.request() instanceof Request.Touch
+                ? TraceSpan.NONE
+                : span;
           }
 
           @Override
@@ -504,6 +526,9 @@ final class TransactionDriver {
   private void leave() {
     if (!gone) {
       gone = true;
+      if (ownsSpan) {
+        span.end();
+      }
       if (files != null) {
         files.close();
       }

@@ -15,6 +15,7 @@ import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
@@ -86,6 +87,7 @@ public final class Transactions {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile boolean draining;
+  private volatile Tracing tracing = Tracing.OFF;
   private volatile RequestObserver observer = RequestObserver.NONE;
   private volatile @Nullable LargeTransactions large;
 
@@ -360,6 +362,15 @@ public final class Transactions {
   /// to keep the event loop busy, nor to fill the log.
   void afterRefusal(TransactionDriver driver, Runnable task) {
     LoopTimer.after(timers, TimeUnit.SECONDS.toNanos(1), () -> driver.strand().execute(task));
+  }
+
+  /// Has the transactions of key-value sessions traced.
+  public void traceWith(Tracing traces) {
+    tracing = traces;
+  }
+
+  Tracing tracing() {
+    return tracing;
   }
 
   void observe(RequestObserver requests) {

@@ -1,0 +1,47 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.rpc.trace.TraceSpan;
+import java.util.function.LongSupplier;
+
+/// Adds the replication of a log entry, and the leader's fsyncs meanwhile, to the traces of the
+/// requests that waited for it. Many requests share an entry, so this is done afterwards.
+/// Thread-safe.
+final class ReplicationSpans {
+  /// More than the entries that are ever in flight.
+  private static final int SYNCS_KEPT = 8;
+
+  private final LongSupplier nowNanos;
+  private final long[] startedNanos = new long[SYNCS_KEPT];
+  private final long[] tookNanos = new long[SYNCS_KEPT];
+  private int next;
+
+  ReplicationSpans(LongSupplier nowNanos) {
+    this.nowNanos = nowNanos;
+  }
+
+  /// An fsync of the log has just ended.
+  synchronized void synced(long nanos) {
+    startedNanos[next] = nowNanos.getAsLong() - nanos;
+    tookNanos[next] = nanos;
+    next = (next + 1) % SYNCS_KEPT;
+  }
+
+  /// @param entry whose outcome is known
+  void record(TraceSpan request, InFlightEntry entry) {
+    if (request.sampled()) {
+      recordSyncs(
+          request.past(
+              "raft replicate", nowNanos.getAsLong() - entry.proposedNanos, entry.replicationNanos),
+          entry);
+    }
+  }
+
+  private synchronized void recordSyncs(TraceSpan replication, InFlightEntry entry) {
+    for (int i = 0; i < SYNCS_KEPT; i++) {
+      long endedAfter = startedNanos[i] + tookNanos[i] - entry.proposedNanos;
+      if (tookNanos[i] > 0 && endedAfter >= 0 && endedAfter <= entry.replicationNanos) {
+        var _ = replication.past("fsync", nowNanos.getAsLong() - startedNanos[i], tookNanos[i]);
+      }
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.halcyon.router.dispatch;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.FrameConnection;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.trace.TraceSpan;
+import java.util.Locale;
+
+/// The span of one try of an operation.
+record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHandler handler)
+    implements FrameConnection.ReplyHandler {
+  static TracedAttempt start(
+      Operation operation, ShardMap map, FrameConnection.ReplyHandler handler) {
+    TraceSpan span = operation.span.call("shard " + operation.name.toLowerCase(Locale.ROOT));
+    span.set("halcyon.shard", operation.shard);
+    span.set("halcyon.node", operation.asked);
+    boolean understood = Levels.of(map.state()) >= Levels.PLACEMENT;
+    return new TracedAttempt(span, understood ? span.traceparent() : "", handler);
+  }
+
+  @Override
+  public void reply(byte[] body) {
+    span.end();
+    handler.reply(body);
+  }
+
+  @Override
+  public void failed(Failure failure, boolean sent) {
+    span.end(failure);
+    handler.failed(failure, sent);
+  }
+}
