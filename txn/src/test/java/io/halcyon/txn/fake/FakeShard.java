@@ -36,6 +36,7 @@ public final class FakeShard {
   private final List<Effect.Propose> held = new ArrayList<>();
   private final Map<Long, Response> answers = new HashMap<>();
   private final Map<Long, Long> shown = new HashMap<>();
+  private final Map<Long, Long> lockWaits = new HashMap<>();
   private final Map<Long, Failure> refusals = new HashMap<>();
   private final List<Long> unread = new ArrayList<>();
   private boolean holding;
@@ -97,6 +98,11 @@ public final class FakeShard {
   /// Returns what the floor must pass before an answer leaves.
   public long shown(long call) {
     return shown.getOrDefault(call, 0L);
+  }
+
+  /// Returns null if the call is not answered.
+  public @Nullable Long lockWaitMillis(long call) {
+    return lockWaits.get(call);
   }
 
   /// Returns the calls answered since the last time, in order.
@@ -172,6 +178,7 @@ public final class FakeShard {
         case Effect.Reply reply -> {
           answers.put(reply.call(), reply.response());
           shown.put(reply.call(), reply.shown());
+          lockWaits.put(reply.call(), reply.lockWaitMillis());
           unread.add(reply.call());
         }
         case Effect.Read(var read) -> {
