@@ -195,6 +195,19 @@ class LocksAndSettingsOfAllRoutersIT {
   }
 
   @Test
+  void aChangedRangeIsNotBlamedOnItsFirstRow() throws Exception {
+    try (Connection loser = DriverManager.getConnection(url(far, "test"))) {
+      Jdbc.run(loser, "begin", "select n from accounts where id >= 290");
+      near().ok("update accounts set n = n + 1 where id = 295");
+      near().ok("select n from accounts where id = 1");
+
+      assertThatThrownBy(() -> Jdbc.run(loser, "update accounts set n = 9 where id = 1", "commit"))
+          .hasMessageContaining("had read on accounts")
+          .hasMessageNotContaining("id=290");
+    }
+  }
+
+  @Test
   void keysOfAllKindsAreNamed() throws Exception {
     JdbcSession session = near();
     session.ok(

@@ -357,8 +357,8 @@ class RowLocksIT {
     for (String role : List.of("NONE", "tenant")) {
       try (SqlSession loser = sql.open()) {
         loser.update("SET ROLE " + role);
-        loser.update("BEGIN; TABLE mails");
-        sql.update("INSERT INTO mails SELECT 'secret' || count(*) FROM mails");
+        loser.update("BEGIN; SELECT FROM mails WHERE address = 'secret" + role + "'");
+        sql.update("TABLE mails; INSERT INTO mails VALUES ('secret" + role + "')");
         assertThatThrownBy(() -> loser.update("INSERT INTO mails VALUES ('own'); COMMIT"))
             .isInstanceOfSatisfying(
                 SqlException.class,

@@ -96,6 +96,10 @@ final class Failed {
             .put(StoredKey.SQL)
             .put(conflict.key())
             .array();
-    return conflict.explain(Objects.requireNonNullElse(keys.apply(stored), ""));
+    String place = Objects.requireNonNullElse(keys.apply(stored), "");
+    // Of a changed range, shards report the first key and no writer.
+    boolean mayBeRange =
+        conflict.cause() == TxnConflict.Cause.READ_CHANGED && conflict.other().isEmpty();
+    return conflict.explain(mayBeRange && place.contains("=") ? place + " or a later row" : place);
   }
 }

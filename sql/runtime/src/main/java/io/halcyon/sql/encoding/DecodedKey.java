@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A stored key of a table, decoded for people.
 ///
 /// @param index null if the key is of an out-of-line value or a dropped index
-/// @param columns as `id=7`; only the leading ones if the key is the bound of a range
+/// @param columns as `id=7`; none if the key is the bound of a range
 public record DecodedKey(
     TableDescriptor table, @Nullable IndexDescriptor index, List<String> columns) {
   private static final int VALUE_CHARS_MAX = 100;
@@ -68,7 +68,7 @@ public record DecodedKey(
         value = decoder.next(KeyColumns.keyType(type), part.order());
       } catch (KeyCodecException _) {
         // The bound of a range may end anywhere.
-        break;
+        return List.of();
       }
       String name =
           part.column() == 0
@@ -76,7 +76,9 @@ public record DecodedKey(
               : QuotedName.of(table.columnById(part.column()).name());
       columns.add(name + "=" + (value == null ? "NULL" : literal(type, value)));
     }
-    return List.copyOf(columns);
+    // A bound has no trailer, or a byte behind it. It is not the row that has changed.
+    int rest = key.length - decoder.position() - StoredKey.SQL_TRAILER_BYTES;
+    return rest == 0 || (rest > 1 && !index.primary()) ? List.copyOf(columns) : List.of();
   }
 
   /// Returns `?` for a value that cannot be recovered from its sort key.
