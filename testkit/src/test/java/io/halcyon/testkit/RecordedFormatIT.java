@@ -11,6 +11,7 @@ import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.WriteOptions;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.release.Levels;
 import java.io.IOException;
@@ -148,7 +149,8 @@ class RecordedFormatIT {
         Levels.ROW_LOCK_MODES,
         Levels.FAULT_ISOLATION,
         Levels.SPLITS,
-        Levels.PARTITIONS
+        Levels.PARTITIONS,
+        Levels.PLACEMENT
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -219,8 +221,14 @@ class RecordedFormatIT {
       }
       if (level < Levels.PARTITIONS) {
         refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
+      }
+      if (level < Levels.PLACEMENT) {
+        refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
+        LevelFifteen.historyIsRefused(cluster);
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+      }
+      if (level < Levels.PARTITIONS) {
         LevelFourteen.write(sql);
       }
       LevelFourteen.read(sql);
@@ -228,6 +236,12 @@ class RecordedFormatIT {
         writeLevelThirteen(cluster);
       }
       readLevelThirteen(cluster);
+      if (level < Levels.PLACEMENT) {
+        LevelFifteen.write(cluster);
+      } else {
+        LevelFifteen.readErasure(cluster);
+      }
+      LevelFifteen.read(cluster);
       if (level < Levels.FAULT_ISOLATION) {
         writeLevelTwelve(sql);
       }
@@ -296,7 +310,13 @@ class RecordedFormatIT {
 
   private static void readLevelThirteen(EmbeddedCluster cluster) {
     SqlClient sql = cluster.client().sql();
-    assertThat(cluster.router().view().current().ringShards()).containsExactly(1, 2, 3);
+    assertThat(
+            cluster
+                .router()
+                .view()
+                .current()
+                .shardsOf(new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL}))
+        .containsExactly(1, 2, 3);
     sql.query("SELECT bt_index_check('by_total')");
     assertThat(
             sql.query(
@@ -493,6 +513,8 @@ class RecordedFormatIT {
   }
 
   private static void write(EmbeddedCluster cluster) {
+    // First, because it empties the logs.
+    Erasing.erase(cluster);
     HalcyonClient client = cluster.client().withTimeout(PATIENCE);
     for (String version : List.of("first", "second")) {
       for (int i = 0; i < KEYS; i++) {
@@ -537,6 +559,7 @@ class RecordedFormatIT {
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
     LevelFourteen.write(sql);
     writeLevelThirteen(cluster);
+    LevelFifteen.write(cluster);
   }
 
   private void pack(Path archive) throws IOException {
