@@ -305,6 +305,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>

@@ -34,6 +34,21 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-support</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <!-- Other modules resolve it even when no tests are compiled. -->
+              <skip>false</skip>
+              <includes><include>**/FileSearch.class</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- JUnit5IT runs @HalcyonTest on an old JUnit, which must stay off the class path of this build. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 /// 0: all | heap taken away, bytes | shard whose log entries are held up; 0: none | how many are |
 /// shard whose tables are unreadable, plus 1; 0: none | the same as the server has carried it out`.
 /// The server writes how much heap is taken away, how many entries are held up, and the last
-/// number.
+/// number. Then one byte for each host of the subnet: 1 if nothing from it is delayed.
 final class Controls {
   private static final int AHEAD = 0;
   private static final int TOO_FAST = 8;
@@ -29,7 +29,8 @@ final class Controls {
   private static final int ENTRIES_HELD = 72;
   private static final int UNREADABLE_WANTED = 80;
   private static final int UNREADABLE_DONE = 88;
-  private static final int BYTES = 96;
+  private static final int NEAR = 96;
+  private static final int BYTES = NEAR + 256;
   private static final long MILLION = 1_000_000;
 
   private final ByteBuffer numbers;
@@ -127,6 +128,15 @@ final class Controls {
   void delay(long leastNanos, long jitterNanos) {
     numbers.putLong(JITTER, jitterNanos);
     numbers.putLong(DELAY, leastNanos);
+  }
+
+  /// @param host the last byte of its address
+  void near(int host) {
+    numbers.put(NEAR + host, (byte) 1);
+  }
+
+  boolean isNear(int host) {
+    return numbers.get(NEAR + host) != 0;
   }
 
   /// Returns how much later something arrives.

@@ -2,6 +2,9 @@ package io.halcyon.chaos.agent;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -78,8 +81,14 @@ public final class Hooks {
   }
 
   /// Returns how much later than it does something shall arrive from the network.
-  static long arrivalDelayNanos(RandomGenerator random) {
+  static long arrivalDelayNanos(RandomGenerator random, @Nullable SocketAddress sender) {
     Controls set = controls;
+    if (set != null
+        && sender instanceof InetSocketAddress from
+        && from.getAddress() instanceof Inet4Address host
+        && set.isNear(Byte.toUnsignedInt(host.getAddress()[3]))) {
+      return 0;
+    }
     return set == null ? 0 : set.delayNanos(random);
   }
 

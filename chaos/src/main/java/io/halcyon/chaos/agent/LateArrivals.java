@@ -34,7 +34,7 @@ public final class LateArrivals extends ChannelInboundHandlerAdapter {
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // it cannot fail otherwise than the connection
   public void channelRead(ChannelHandlerContext context, Object message) {
-    long nanos = Hooks.arrivalDelayNanos(random);
+    long nanos = Hooks.arrivalDelayNanos(random, context.channel().remoteAddress());
     if (!(message instanceof ByteBuf) || (nanos == 0 && late.isEmpty())) {
       context.fireChannelRead(message);
       return;

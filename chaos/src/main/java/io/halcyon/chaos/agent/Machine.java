@@ -128,4 +128,11 @@ public final class Machine {
   public long loseUnforced() {
     return forced.lose();
   }
+
+  /// Exempts what comes from a host of the subnet from the network's delay.
+  ///
+  /// @param host the last byte of its address
+  public void near(int host) {
+    controls.near(host);
+  }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,6 +45,7 @@ public final class LocalCluster implements ClusterDriver {
   private final Hosts hosts;
   private final LocalSpec spec;
   private final Commands commands;
+  private final Function<ServerId, List<String>> flags;
   private final Thread endAtExit = Thread.ofPlatform().unstarted(this::end);
 
   /// Guarded by this object, because the shutdown hook may run while servers are being started.
@@ -58,6 +60,13 @@ public final class LocalCluster implements ClusterDriver {
 
   /// Prepares a cluster that its first `founders` nodes bootstrap; the others join when started.
   public LocalCluster(LocalSpec spec, Commands commands, int founders) {
+    this(spec, commands, founders, _ -> List.of());
+  }
+
+  /// @param flags further settings of each server
+  public LocalCluster(
+      LocalSpec spec, Commands commands, int founders, Function<ServerId, List<String>> flags) {
+    this.flags = flags;
     this.commands = commands;
     this.spec = spec;
     try {
@@ -104,6 +113,7 @@ public final class LocalCluster implements ClusterDriver {
       arguments.addAll(HUNGRY);
     }
     arguments.addAll(spec.nodeFlags());
+    arguments.addAll(flags.apply(id));
     return arguments;
   }
 
@@ -119,6 +129,7 @@ public final class LocalCluster implements ClusterDriver {
             "--router.listen.http-port=" + hosts.port(id, Hosts.Listener.HTTP),
             "--router.listen.postgres-port=" + hosts.port(id, Hosts.Listener.POSTGRES)));
     arguments.addAll(spec.routerFlags());
+    arguments.addAll(flags.apply(id));
     return arguments;
   }
 
@@ -162,6 +173,18 @@ public final class LocalCluster implements ClusterDriver {
   /// Returns a server's metrics in Prometheus' text format.
   public String metrics(ServerId server) throws IOException {
     return server(server).metrics();
+  }
+
+  /// Exempts the traffic among some servers, and that from clients, from their machines' delay.
+  /// Needs network namespaces.
+  public void colocate(List<ServerId> region) {
+    for (ServerId server : region) {
+      machine(server).near(NamespaceHosts.SELF);
+      for (ServerId other : region) {
+        String host = hosts.host(other);
+        machine(server).near(Integer.parseInt(host.substring(host.lastIndexOf('.') + 1)));
+      }
+    }
   }
 
   /// Returns the process id of a running server.
