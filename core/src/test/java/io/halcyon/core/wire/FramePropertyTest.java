@@ -221,7 +221,7 @@ class FramePropertyTest {
     byte[] version = frame.clone();
     version[0] = 2;
     assertThatThrownBy(() -> readAll(version, false)).hasMessageContaining("version 2");
-    for (byte code : new byte[] {0, 8, -1}) {
+    for (byte code : new byte[] {0, 9, -1}) {
       byte[] unknown = frame.clone();
       unknown[FrameWriter.FRAME_HEADER + 12] = code;
       assertThatThrownBy(() -> readAll(unknown, false)).hasMessageContaining("operation code");
@@ -253,5 +253,23 @@ class FramePropertyTest {
     assertThat(Arrays.stream(OpKind.values()).filter(OpKind::writes))
         .containsExactly(
             OpKind.PUT, OpKind.DELETE, OpKind.WRITE_CALL, OpKind.TXN_CALL, OpKind.BOUND_WRITE);
+  }
+
+  @Test
+  void aTraceContextLeavesItsRequestIntactForAReaderThatIgnoresFlags() {
+    FrameWriter writer = new FrameWriter();
+    writer.traceContext("parent");
+    writer.request(7, OpKind.READ_CALL, 0, 0, 1, new byte[] {42}, 0, 1);
+    byte[] frame = writer.finish(0);
+    assertThat(new FrameReader(frame).nextRequest())
+        .extracting(OpRequest::id, OpRequest::traceparent)
+        .containsExactly(7L, "parent");
+
+    frame[FrameWriter.FRAME_HEADER + 13] = 0;
+    FrameReader earlier = new FrameReader(frame);
+    assertThat(earlier.nextRequest())
+        .extracting(OpRequest::id, OpRequest::kind)
+        .containsExactly(0L, OpKind.TXN_CALL);
+    assertThat(earlier.nextRequest().body()).containsExactly(42);
   }
 }

@@ -1,0 +1,92 @@
+package io.halcyon.router.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.wire.OpKind;
+import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.admin.PlacementRules;
+import io.halcyon.router.admin.SqlPlacement;
+import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.fake.Harness;
+import io.halcyon.router.fake.Outcome;
+import io.halcyon.router.fake.TxnHarness;
+import io.halcyon.router.transact.TransactionStorage;
+import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.transact.TransactionsConfig;
+import io.halcyon.router.watch.WatchConfig;
+import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.trace.TraceSpan;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Nodes of an earlier release get neither follower reads nor trace contexts.
+class MixedVersionsTest {
+  private static void reach(Harness harness, int level) {
+    long version = harness.view.current().version() + 1_000;
+    assertThat(
+            harness.view.accept(
+                harness.cluster.state().toBuilder().setLevel(level).setVersion(version).build()))
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {Levels.PLACEMENT - 1, Levels.PLACEMENT})
+  void snapshotsAreStaleOnlyFromTheirLevelOn(int level) {
+    try (Harness harness = new Harness(3, 1)) {
+      reach(harness, level);
+      var admin =
+          new ClusterAdmin(
+              harness.view,
+              address -> {
+                throw new AssertionError("asked " + address);
+              },
+              new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.PATIENCE));
+      var storage =
+          new TransactionStorage(
+              new Transactions(
+                  harness.dispatcher,
+                  harness.loop,
+                  SystemClock.INSTANCE,
+                  harness.admission,
+                  TransactionsConfig.DEFAULT,
+                  new TxnHarness.Counting()),
+              new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0),
+              new Watches(
+                  harness.dispatcher,
+                  (_, _, _) -> {
+                    throw new AssertionError("nothing is watched");
+                  },
+                  () -> harness.loop,
+                  Harness.RETRY,
+                  WatchConfig.DEFAULT),
+              new SqlPlacement(new PlacementRules(admin, harness.view)));
+
+      assertThat(storage.beginStale(5_000, true) != null).isEqualTo(level == Levels.PLACEMENT);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {Levels.PLACEMENT - 1, Levels.PLACEMENT})
+  void nodesAreToldOfTracesOnlyFromTheirLevelOn(int level) {
+    try (Harness harness = new Harness(3, 1)) {
+      reach(harness, level);
+      TraceSpan span =
+          new TraceSpan() {
+            @Override
+            public String traceparent() {
+              return "parent";
+            }
+          };
+      Operation operation =
+          new Operation(OpKind.READ_CALL, new byte[0], 0, 0, 0, new Outcome())
+              .tracedIn(span, "read");
+
+      assertThat(TracedAttempt.start(operation, harness.view.current(), operation).traceparent())
+          .isEqualTo(level == Levels.PLACEMENT ? "parent" : "");
+    }
+  }
+}
