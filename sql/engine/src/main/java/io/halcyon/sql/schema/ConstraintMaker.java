@@ -193,7 +193,10 @@ final class ConstraintMaker {
   }
 
   private void refuse(Constraint constraint, Constraint.Key key) {
-    new TablePlacement(schema).requireOfTable(table, key.parameters(), constraint.at());
+    var placement = new TablePlacement(schema);
+    if (!placement.ignores(key.parameters().tablespace())) {
+      placement.requireOfTable(table, key.parameters(), constraint.at());
+    }
     LocalOption.refuseForConstraint(key.parameters());
     if (key.index() != null) {
       throw new SqlError(

@@ -92,7 +92,8 @@ final class TableMaker {
     TableDescriptor table =
         placed(
             new TableDescriptor(id, place.id(), name, columns),
-            create.parameters(),
+            create.parameters().onCommit(),
+            create.parameters().tablespace(),
             partition == null ? null : partition.parent());
 
     List<String> distribution = likes.distribution(create.parameters().distributeBy());
@@ -332,18 +333,19 @@ final class TableMaker {
   /// Returns a new table with keys where they belong: those of a temporary one are the session's.
   private TableDescriptor placed(
       TableDescriptor made,
-      TableStatement.TableParameters parameters,
+      TableStatement.OnCommit onCommit,
+      @Nullable String tablespace,
       @Nullable TableDescriptor parent) {
     if (SchemaDescriptor.isTemporary(made)) {
-      TablePlacement.requireNoneOfTemporary(parameters.tablespace());
-      schema.transaction().temporary().atCommit(made, parameters.onCommit());
+      TablePlacement.requireNoneOfTemporary(tablespace);
+      schema.transaction().temporary().atCommit(made, onCommit);
       return made.stored(schema.transaction().temporary().nextNumber());
     }
-    if (parameters.onCommit() != TableStatement.OnCommit.UNSPECIFIED) {
+    if (onCommit != TableStatement.OnCommit.UNSPECIFIED) {
       throw new SqlError(
           SqlState.INVALID_TABLE_DEFINITION, "ON COMMIT can only be used on temporary tables");
     }
-    int group = new TablePlacement(schema).ofNew(parameters.tablespace(), parent, made.uses());
+    int group = new TablePlacement(schema).ofNew(tablespace, parent, made.uses());
     return group == 0 ? made : made.stored(schema.newNumber(made, group));
   }
 
@@ -358,7 +360,13 @@ final class TableMaker {
       @Nullable Materialized view) {
     TableDescriptor plain = new TableDescriptor(schema.newId(), place.id(), name, columns);
     TableDescriptor table =
-        placed(view == null ? plain : plain.materializing(view), parameters, null);
+        placed(
+            view == null ? plain : plain.materializing(view),
+            parameters.onCommit(),
+            new TablePlacement(schema).ignores(parameters.tablespace())
+                ? null
+                : parameters.tablespace(),
+            null);
     ConstraintMaker made = new ConstraintMaker(schema, table);
     made.primaryKey(List.of(), List.of());
     return made.table();

@@ -2,7 +2,6 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the placement groups of new tables, and moves tables between groups.
 record TablePlacement(Schema schema) {
-  private static final String WARNING = "01000";
 
   /// Returns the group of a new table or materialized view.
   ///
@@ -34,9 +32,7 @@ record TablePlacement(Schema schema) {
       return parent.group();
     }
     String preset = schema.session().services().setting("default_tablespace");
-    if (preset != null
-        && !preset.isEmpty()
-        && schema.storage().level() >= CatalogLevel.TABLESPACES) {
+    if (preset != null && !preset.isEmpty() && !ignores(preset)) {
       if (tablespaces().named(preset) == null
           && !preset.equals(TablespaceDescriptor.DEFAULT_NAME)) {
         throw TablespaceDescriptor.missing(preset)
@@ -52,6 +48,19 @@ record TablePlacement(Schema schema) {
           .withHint("Say where its rows may be stored with a TABLESPACE clause.");
     }
     return read.isEmpty() ? ofDatabase() : read.iterator().next();
+  }
+
+  /// Warns and returns true if a name is given while the cluster has no tablespace. For the clauses
+  /// that release 0.1.0 ignored, so that its programs and PostgreSQL's dumps keep working.
+  boolean ignores(@Nullable String name) {
+    if (name == null
+        || name.equals(TablespaceDescriptor.DEFAULT_NAME)
+        || !tablespaces().all().isEmpty()) {
+      return false;
+    }
+    String warning = "tablespace \"%s\" does not exist, so the data is not pinned".formatted(name);
+    schema.session().services().notice(new SqlError(SqlState.WARNING, warning));
+    return true;
   }
 
   /// As in PostgreSQL, only the database's own tablespace needs no privilege.
@@ -154,7 +163,7 @@ record TablePlacement(Schema schema) {
             .services()
             .notice(
                 new SqlError(
-                    WARNING,
+                    SqlState.WARNING,
                     "materialized view \"%s\" stays in tablespace \"%s\" and may hold the moved rows"
                         .formatted(view.name(), tablespaces().nameOf(view.group()))));
       }

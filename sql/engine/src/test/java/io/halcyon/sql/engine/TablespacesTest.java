@@ -226,6 +226,22 @@ class TablespacesTest {
     assertThat(shop.run("table m")).containsExactly("secret");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "set default_tablespace = fast; create table x (i int)",
+        "create table x tablespace fast as select 1",
+        "create temp table x tablespace fast as select 1",
+        "create materialized view x tablespace fast as select 1",
+        "create table x (i int unique using index tablespace fast)"
+      })
+  void whatTheFirstReleaseIgnoredWarnsUntilThereIsATablespace(String statement) {
+    SessionRunner plain = new SessionRunner();
+    plain.run(statement);
+    assertThat(plain.notices).anyMatch(each -> each.startsWith("WARNING: tablespace \"fast\""));
+    assertThatThrownBy(() -> sql.run(statement)).hasMessageContaining("tablespace");
+  }
+
   @Test
   void aMoveWarnsOfMaterializedViewsThatStay() {
     run("create materialized view m as table t; alter table t set tablespace us");

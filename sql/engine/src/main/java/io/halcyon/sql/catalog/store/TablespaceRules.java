@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the cluster's placement rules in step with the catalog's tablespaces, although no
 /// transaction covers both (docs/internals/tablespaces.md#rules). Thread-safe; blocks.
 public record TablespaceRules(Storage storage) {
-  private static final String WARNING = "01000";
   private static final Pattern RULE_NAME = Pattern.compile("(?s).*#([0-9]{1,9})");
 
   /// Each attempt to create a tablespace has its own rule, so a loser cannot change the winner's.
@@ -76,7 +76,7 @@ public record TablespaceRules(Storage storage) {
       if (!problem.isEmpty()) {
         warnings.add(
             new SqlError(
-                    WARNING,
+                    SqlState.WARNING,
                     "the change of tablespace \"%s\" is not fully in effect yet"
                         .formatted(each.name()))
                 .withDetail(problem)
