@@ -1,5 +1,6 @@
 package io.halcyon.chaos.cluster;
 
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.Tokens;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,11 @@ public record Topology(Ring ring, List<Shard> shards) {
     return shards.stream().filter(shard -> shard.id() != SYSTEM_SHARD).toList();
   }
 
+  /// Returns the shards that own keys of the key-value API, which pinned ones do not.
+  public List<Integer> keyValueShards() {
+    return ring.ofGroup(PlacementGroups.UNPINNED).counts().keySet().stream().sorted().toList();
+  }
+
   /// Returns the shard that owns a key of the key-value API.
   public int shardOf(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
@@ -54,7 +60,7 @@ public record Topology(Ring ring, List<Shard> shards) {
 
   /// Returns an endless sequence of keys that a shard owns, each a prefix and a number.
   public Stream<String> keysOn(int shard, String prefix) {
-    if (!ring.counts().containsKey(shard)) {
+    if (!keyValueShards().contains(shard)) {
       throw new IllegalArgumentException("s" + shard + " owns no keys");
     }
     return IntStream.iterate(0, i -> i + 1)

@@ -73,11 +73,11 @@ public final class Probe implements AutoCloseable {
     }
   }
 
-  /// Returns equally many keys on each data shard.
+  /// Returns equally many keys on each unpinned data shard.
   static List<String> keys(Topology topology) {
-    int each = Math.ceilDiv(KEYS_MIN, topology.dataShards().size());
-    return topology.dataShards().stream()
-        .flatMap(shard -> topology.keysOn(shard.id(), PREFIX).limit(each))
+    int each = Math.ceilDiv(KEYS_MIN, topology.keyValueShards().size());
+    return topology.keyValueShards().stream()
+        .flatMap(shard -> topology.keysOn(shard, PREFIX).limit(each))
         .toList();
   }
 

@@ -5,8 +5,11 @@ import static io.halcyon.chaos.cluster.ServerId.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.chaos.nemesis.Impact;
+import io.halcyon.core.ring.Ring;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +61,16 @@ class ShardStallsTest {
   void theSystemShardHasNoStallOfItsOwn() {
     assertThat(stalls(0).affected().longest()).isEmpty();
     assertThat(stalls(0).unaffected().longest()).contains(Duration.ofNanos(60));
+  }
+
+  @Test
+  void aPinnedShardGetsNoProbeKeys() {
+    Ring pinned = Ring.of(TOPOLOGY.ring().epoch(), new long[] {0}, new int[] {3});
+    List<Topology.Shard> shards = new ArrayList<>(TOPOLOGY.shards());
+    shards.add(new Topology.Shard(3, List.of(), Optional.empty(), 0));
+
+    assertThat(Probe.keys(new Topology(TOPOLOGY.ring().withGroup(1, pinned), shards)))
+        .isEqualTo(Probe.keys(TOPOLOGY));
   }
 
   @Test
