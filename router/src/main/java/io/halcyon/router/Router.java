@@ -16,7 +16,6 @@ import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
-import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.router.admin.SqlPlacement;
 import io.halcyon.router.backup.Exporter;
@@ -76,14 +75,12 @@ import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.memory.PreparedMemory;
-import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.NotificationStore;
@@ -194,7 +191,7 @@ public final class Router implements AutoCloseable {
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
     closers.push(connections::close);
     Room room = Room.ofHeap(clock, loops.next());
-    gauges(metrics, room);
+    RouterGauges.register(metrics, room);
     Dispatcher dispatcher =
         new Dispatcher(view, connections, room, loops.next(), clock, config.retry(), metrics);
     dispatcher.locatedAt(config.labels());
@@ -233,8 +230,8 @@ public final class Router implements AutoCloseable {
     Watches watches =
         new Watches(
             dispatcher, cluster.shardStreams(), loops::next, config.retry(), config.watch());
-    gauges(metrics, watches);
-    gauges(metrics, transactions);
+    RouterGauges.register(metrics, watches, admission, view);
+    RouterGauges.register(metrics, transactions);
     ClusterAdmin operators = new ClusterAdmin(view, cluster.nodeAdmin(), clock);
     admin = operators;
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
@@ -290,7 +287,7 @@ public final class Router implements AutoCloseable {
             watches, engine, storage, transactions.oldReads(), access, config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
-    gauges(metrics, engine.memory());
+    RouterGauges.register(metrics, engine.memory());
     BlockingTransactions blocking = new BlockingTransactions(transactions);
     serve(
         loops,
@@ -353,97 +350,8 @@ public final class Router implements AutoCloseable {
             clock);
     keeper.start();
     closers.push(keeper::close);
-    metrics.gauge(
-        "halcyon.router.oldest.read.seconds",
-        "Age of the oldest protected timestamp; 0 if there is none",
-        reads::oldestSeconds);
-    var figures = new HistoryFigures(() -> view.current().state().getHistory(), clock);
-    metrics.gauge(
-        "halcyon.router.history.protected.ratio",
-        "Age of the oldest protection over its bound",
-        figures::protectedRatio);
-    metrics.gauge(
-        "halcyon.router.backup.age.seconds", "Age of the newest backup", figures::backupAgeSeconds);
-    metrics.gauge(
-        "halcyon.router.backup.continuous.lag.seconds",
-        "Age of the last recorded position of a continuous backup",
-        figures::continuousLagSeconds);
-    metrics.gauge(
-        "halcyon.router.erasure.pending.seconds",
-        "Age of an erasure that has not succeeded",
-        figures::pendingErasureSeconds);
-  }
-
-  private void gauges(RouterMetrics metrics, Watches watches) {
-    metrics.gauge(
-        "halcyon.router.inflight.operations",
-        "Operations admitted and not yet answered",
-        admission::operations);
-    metrics.gauge("halcyon.router.inflight.bytes", "Bytes of requests in flight", admission::bytes);
-    metrics.gauge("halcyon.router.watches", "Open watches", watches::count);
-    metrics.gauge(
-        "halcyon.router.carriers",
-        "Threads available to sessions; exceeds the core count while long statements run",
-        Carriers::count);
-    metrics.gauge(
-        "halcyon.router.ring.epoch",
-        "Epoch of the ring the router routes by, 0 without one",
-        () -> view.current().epoch());
-    metrics.gauge(
-        "halcyon.router.state.version",
-        "Version of the cluster's state the router has",
-        () -> view.current().version());
-    metrics.gauge(
-        "halcyon.router.shards.underreplicated",
-        "Under-replicated shards",
-        () -> ClusterFigures.underreplicated(view.current().state()));
-    metrics.gauge(
-        "halcyon.router.placement.rules.unmet",
-        "Placement rules that are not met",
-        () -> Placements.unmet(view.current().state()));
-  }
-
-  private void gauges(RouterMetrics metrics, Transactions transactions) {
-    metrics.gauge(
-        "halcyon.router.transactions.open",
-        "Open transactions, including those whose intents are being resolved",
-        transactions::count);
-    metrics.gauge(
-        "halcyon.router.transactions.sessions",
-        "Open transaction sessions",
-        transactions::sessions);
-    metrics.gauge(
-        "halcyon.router.transactions.buffered.bytes",
-        "Bytes of writes that transactions have buffered",
-        transactions::bufferedBytes);
-  }
-
-  private void gauges(RouterMetrics metrics, Room room) {
-    metrics.gauge(
-        "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", room::bytes);
-    metrics.gauge(
-        "halcyon.router.room.waiting",
-        "Requests and watches queued for the large-message memory pool",
-        room::waiting);
-    metrics.gauge(
-        "halcyon.router.room.evictions",
-        "Stalled clients whose memory reservation was revoked",
-        room::evictions);
-  }
-
-  private void gauges(RouterMetrics metrics, ProcessMemory memory) {
-    metrics.gauge(
-        "halcyon.router.sql.memory.bytes",
-        "Bytes of rows held in memory by statements",
-        memory::bytes);
-    metrics.gauge(
-        "halcyon.router.sql.spill.bytes",
-        "Bytes of temporary files of statements",
-        memory.space()::bytes);
-    metrics.gauge(
-        "halcyon.router.sql.spill.written.bytes",
-        "Bytes that statements have written to temporary files so far",
-        memory.space()::written);
+    RouterGauges.register(
+        metrics, reads, new HistoryFigures(() -> view.current().state().getHistory(), clock));
   }
 
   private void serve(EventLoops loops, RouterServer.Services services) throws IOException {

@@ -1,0 +1,113 @@
+package io.halcyon.router;
+
+import io.halcyon.router.activity.Carriers;
+import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.router.history.HistoryFigures;
+import io.halcyon.router.history.OldReads;
+import io.halcyon.router.kv.Admission;
+import io.halcyon.router.metrics.RouterMetrics;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.state.Placements;
+import io.halcyon.sql.memory.ProcessMemory;
+
+/// Registers the gauges of a router's components. Stateless.
+final class RouterGauges {
+  private RouterGauges() {}
+
+  static void register(
+      RouterMetrics metrics, Watches watches, Admission admission, ClusterView view) {
+    metrics.gauge(
+        "halcyon.router.inflight.operations",
+        "Operations admitted and not yet answered",
+        admission::operations);
+    metrics.gauge("halcyon.router.inflight.bytes", "Bytes of requests in flight", admission::bytes);
+    metrics.gauge("halcyon.router.watches", "Open watches", watches::count);
+    metrics.gauge(
+        "halcyon.router.carriers",
+        "Threads available to sessions; exceeds the core count while long statements run",
+        Carriers::count);
+    metrics.gauge(
+        "halcyon.router.ring.epoch",
+        "Epoch of the ring the router routes by, 0 without one",
+        () -> view.current().epoch());
+    metrics.gauge(
+        "halcyon.router.state.version",
+        "Version of the cluster's state the router has",
+        () -> view.current().version());
+    metrics.gauge(
+        "halcyon.router.shards.underreplicated",
+        "Under-replicated shards",
+        () -> ClusterFigures.underreplicated(view.current().state()));
+    metrics.gauge(
+        "halcyon.router.placement.rules.unmet",
+        "Placement rules that are not met",
+        () -> Placements.unmet(view.current().state()));
+  }
+
+  static void register(RouterMetrics metrics, Transactions transactions) {
+    metrics.gauge(
+        "halcyon.router.transactions.open",
+        "Open transactions, including those whose intents are being resolved",
+        transactions::count);
+    metrics.gauge(
+        "halcyon.router.transactions.sessions",
+        "Open transaction sessions",
+        transactions::sessions);
+    metrics.gauge(
+        "halcyon.router.transactions.buffered.bytes",
+        "Bytes of writes that transactions have buffered",
+        transactions::bufferedBytes);
+  }
+
+  static void register(RouterMetrics metrics, Room room) {
+    metrics.gauge(
+        "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", room::bytes);
+    metrics.gauge(
+        "halcyon.router.room.waiting",
+        "Requests and watches queued for the large-message memory pool",
+        room::waiting);
+    metrics.gauge(
+        "halcyon.router.room.evictions",
+        "Stalled clients whose memory reservation was revoked",
+        room::evictions);
+  }
+
+  static void register(RouterMetrics metrics, ProcessMemory memory) {
+    metrics.gauge(
+        "halcyon.router.sql.memory.bytes",
+        "Bytes of rows held in memory by statements",
+        memory::bytes);
+    metrics.gauge(
+        "halcyon.router.sql.spill.bytes",
+        "Bytes of temporary files of statements",
+        memory.space()::bytes);
+    metrics.gauge(
+        "halcyon.router.sql.spill.written.bytes",
+        "Bytes that statements have written to temporary files so far",
+        memory.space()::written);
+  }
+
+  static void register(RouterMetrics metrics, OldReads reads, HistoryFigures figures) {
+    metrics.gauge(
+        "halcyon.router.oldest.read.seconds",
+        "Age of the oldest protected timestamp; 0 if there is none",
+        reads::oldestSeconds);
+    metrics.gauge(
+        "halcyon.router.history.protected.ratio",
+        "Age of the oldest protection over its bound",
+        figures::protectedRatio);
+    metrics.gauge(
+        "halcyon.router.backup.age.seconds", "Age of the newest backup", figures::backupAgeSeconds);
+    metrics.gauge(
+        "halcyon.router.backup.continuous.lag.seconds",
+        "Age of the last recorded position of a continuous backup",
+        figures::continuousLagSeconds);
+    metrics.gauge(
+        "halcyon.router.erasure.pending.seconds",
+        "Age of an erasure that has not succeeded",
+        figures::pendingErasureSeconds);
+  }
+}
