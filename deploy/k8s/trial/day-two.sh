@@ -14,7 +14,6 @@ kubernetes=deploy/k8s/trial/kubernetes.sh
 work=${TRIAL_WORK:-${TMPDIR:-/tmp}/halcyon-kubernetes}
 service=shop-halcyon.data.svc.cluster.local
 previous=${TRIAL_PREVIOUS:-}
-started=()
 
 k() { $kubernetes run kubectl -n data "$@"; }
 upgrade() { $kubernetes run helm -n data upgrade shop deploy/k8s/halcyon --reuse-values --timeout 10m "$@"; }
@@ -39,7 +38,6 @@ await() {
 # With the process id of the command itself, which is ended with this script.
 background() { # log command...
   $kubernetes run "${@:2}" >"$work/$1" 2>&1 &
-  started+=($!)
 }
 
 job() {
@@ -76,7 +74,6 @@ with_transactions() {
   rows=$(sql "SELECT count(*) FROM entries")
   "$@" &
   command=$!
-  started+=("$command")
   while kill -0 $command 2>/dev/null; do
     sql "BEGIN; INSERT INTO entries (amount) VALUES (1), (2); INSERT INTO entries (amount) VALUES (-3); COMMIT"
     rows=$((rows + 3))
@@ -207,7 +204,7 @@ step() {
   case $1 in
     install | backup | restart_all | restore) [ -z "${load:-}" ] || kill "$load" && load= ;;
     *)
-      [ -n "${load:-}" ] || { client && load=${started[-1]}; }
+      [ -n "${load:-}" ] || { client && load=$!; }
       seen=$(wc -l <"$work/client.log")
       ;;
   esac
@@ -223,7 +220,7 @@ step() {
 }
 
 exec 3>>"$work/day-two.log"
-trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; kill "${started[@]}" 2>/dev/null || true' EXIT
+trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; jobs -pr | xargs -r kill 2>/dev/null || true' EXIT
 [ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume \
   join_release scale_in remove_release restart_all restore
 for each in "$@"; do step "$each"; done
