@@ -173,8 +173,7 @@ final class Holdings {
     if (left != null && Removals.certain(shard).equals(left.problem())) {
       // The shard has come back before this node saw a state without it.
       drop(shard);
-    }
-    if (replicas.find(shard.value()) != null) {
+    } else if (left != null && left.problem() == null) {
       return;
     }
     if (resources.view().shard(shard).filter(this::gains).isEmpty()) {

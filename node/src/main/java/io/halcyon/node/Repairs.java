@@ -81,7 +81,19 @@ final class Repairs {
       failed(shard, new Failure.Corrupted(shard, "the log of this replica is missing"));
       return true;
     }
-    return false;
+    // A recovery ends when its shard leaves, but the shard can return before its files are deleted.
+    Failure unrecovered = health.outOfService().get(shard);
+    if (unrecovered == null || !recoverable(unrecovered)) {
+      return false;
+    }
+    if (!node.closed() && failures.putIfAbsent(shard, unrecovered) == null) {
+      resources.background().execute(() -> bringBack(shard));
+    }
+    return true;
+  }
+
+  private static boolean recoverable(Failure failure) {
+    return failure instanceof Failure.Corrupted || failure instanceof Failure.Unavailable;
   }
 
   /// Reports a replica that is out of service, and brings it back unless it has met a bug.
@@ -95,10 +107,8 @@ final class Repairs {
     resources.metrics().replica(shard).stopped();
     if (failure instanceof Failure.Corrupted) {
       resources.metrics().replica(shard).corrupted();
-    } else if (!(failure instanceof Failure.Unavailable)) {
-      return;
     }
-    if (!node.closed() && failures.put(shard, failure) == null) {
+    if (recoverable(failure) && !node.closed() && failures.put(shard, failure) == null) {
       resources.background().execute(() -> bringBack(shard));
     }
   }

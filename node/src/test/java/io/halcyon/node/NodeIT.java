@@ -17,6 +17,7 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
@@ -52,6 +53,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes in one process, with real Raft, stores and connections: bootstrap, service, restart of one
 /// node, a fourth node.
@@ -396,6 +399,47 @@ class NodeIT {
     awaitUnready(node, "cannot note the repair");
     Files.delete(inTheWay);
     awaitReady();
+  }
+
+  @ParameterizedTest(name = "damaged: {0}")
+  @ValueSource(booleans = {false, true})
+  void aFailedReplicaRecoversIfItsShardLeavesAndReturnsBeforeItIsDeleted(boolean damaged)
+      throws Exception {
+    Node node = firstOfThree();
+    ActiveNode active = node.current().orElseThrow();
+    ShardId shard = new ShardId(1);
+    Replica failed = node.replica(shard.value()).orElseThrow();
+    ClusterState.Builder state = node.view().current().toBuilder();
+    var record = state.getShardsBuilder(shard.value());
+    var others = record.getReplicasList().stream().filter(host -> host.getNode() != 1).toList();
+
+    synchronized (active.holdings()) { // delays the deletion
+      record.clearReplicas().addAllReplicas(others);
+      node.view().offer(state.setVersion(state.getVersion() + 1_000).build());
+      failed.close();
+      active.replicas().remove(shard);
+      Failure failure = damaged ? new Failure.Corrupted(shard, "test") : Removals.possible(shard);
+      active.repairs().failed(shard, failure);
+      await("the recovery to be abandoned", () -> active.repairs().running().isEmpty());
+      record.getMoveBuilder().setTo(1);
+      node.view().offer(state.setVersion(state.getVersion() + 1).build());
+    }
+
+    await("the replica to open", () -> prepares(active, shard));
+    await("the recovery to end", () -> active.repairs().running().isEmpty());
+    assertThat(active.repairs().outOfService()).isEmpty();
+    assertThat(Files.exists(config(1).data().resolve("damaged/" + shard))).isEqualTo(damaged);
+    awaitReady();
+  }
+
+  private static boolean prepares(ActiveNode node, ShardId shard) {
+    try {
+      node.holdings().prepare(shard);
+      return true;
+    } catch (HalcyonException e) {
+      assertThat(e.failure()).isInstanceOf(Failure.Unavailable.class);
+      return false;
+    }
   }
 
   /// With an older state the next start would delete the replica, and then open it as a voter.
