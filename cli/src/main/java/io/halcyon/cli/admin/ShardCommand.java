@@ -11,6 +11,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.node.movement.TemporaryRefusals;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
@@ -158,7 +159,7 @@ final class ShardCommand implements Runnable {
 
     @Option(
         names = "--no-wait",
-        description = "Return immediately; `halcyon admin rebalance status` shows the progress.")
+        description = "Return once begun; `halcyon admin rebalance status` shows the progress.")
     private boolean noWait;
 
     @Option(
@@ -172,7 +173,8 @@ final class ShardCommand implements Runnable {
     int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) {
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
-        ChangeRingResponse begun = admin.changeRing(request.setId(Randomness.identity()).build());
+        ChangeRingResponse begun =
+            begin(admin, request.setId(Randomness.identity()).build(), terminal, progress);
         if (!noWait
             && RingReport.of(admin.cluster().getState(), 0).paused()
             && !request.hasUndo()) {
@@ -200,6 +202,28 @@ final class ShardCommand implements Runnable {
       }
     }
 
+    /// Waits first for what the cluster may have begun by itself, such as a split.
+    private ChangeRingResponse begin(
+        AdminConnection admin, ChangeRingRequest request, Terminal terminal, Progress progress) {
+      String reported = "";
+      while (true) {
+        try {
+          return admin.changeRing(request);
+        } catch (HalcyonException e) {
+          String cause = TemporaryRefusals.cause(e.failure()).orElseThrow(() -> e);
+          if (request.hasUndo() || progress.elapsed().compareTo(patience) >= 0) {
+            throw e;
+          }
+          if (!cause.equals(reported)) {
+            terminal.err().println("waiting: " + cause);
+            terminal.flush();
+            reported = cause;
+          }
+          pause(POLL_MILLIS_MIN);
+        }
+      }
+    }
+
     private static boolean isDone(RingReport report, long version) {
       return report.settled() && report.state().getVersion() >= version;
     }
@@ -222,7 +246,8 @@ final class ShardCommand implements Runnable {
         new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new HalcyonException(new Failure.Unavailable("interrupted; the move continues"));
+        throw new HalcyonException(
+            new Failure.Unavailable("interrupted; a move that has begun continues"));
       }
     }
   }

@@ -83,7 +83,7 @@ public final class RingPlans {
     }
     if (state.hasSplit()) {
       throw invalid(
-          "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
+          TemporaryRefusals.because("s" + state.getSplit().getParent() + " is being split"));
     }
     if (request.hasUndo()) {
       return undone(state);

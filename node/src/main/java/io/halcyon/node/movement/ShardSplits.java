@@ -35,7 +35,7 @@ public final class ShardSplits {
     }
     if (state.hasSplit()) {
       return Optional.of(
-          "s" + state.getSplit().getParent() + " is being split; wait for that to finish");
+          TemporaryRefusals.because("s" + state.getSplit().getParent() + " is being split"));
     }
     if (Placements.isCreating(state)) {
       return Optional.of(GroupLifecycle.CREATING);
@@ -48,7 +48,7 @@ public final class ShardSplits {
     }
     ShardRecord record = record(state, parent.value());
     if (record.hasMove()) {
-      return Optional.of("one of its replicas is moving; wait for the move to finish");
+      return Optional.of(TemporaryRefusals.because("one of its replicas is moving"));
     }
     if (2 * MoveCalls.hosts(state, parent.value()).size() <= record.getReplicasCount()) {
       return Optional.of("it has no majority of replicas on active nodes");
