@@ -23,6 +23,8 @@ final class Operator {
 
   private static final Pattern SHARD = Pattern.compile("\\{\"shard\":\"(s[1-9]\\d*)\"");
 
+  private static final Pattern CREATED = Pattern.compile("\"shard\":\"(s\\d+)\"");
+
   private static final int REPLICATION = 3;
 
   /// Longer than the workloads' transactions take, and than their feeds lag.
@@ -103,9 +105,7 @@ final class Operator {
   /// Adds a data shard, or ends the one added last; waits until the data has moved.
   void changeShards() {
     if (added == null) {
-      Set<String> before = shards();
-      cluster.operate("admin", "shard", "add", wait);
-      added = shards().stream().filter(shard -> !before.contains(shard)).findAny().orElseThrow();
+      added = created(cluster.operate("admin", "shard", "add", wait, "-o", "json"));
     } else {
       cluster.operate("admin", "shard", "remove", added, wait);
       added = null;
@@ -125,12 +125,18 @@ final class Operator {
   /// @param choice which shard: a number of any size
   void split(int choice) {
     List<String> before = shards().stream().sorted().toList();
-    cluster.operate("admin", "shard", "split", before.get(choice % before.size()), wait);
-    splitOff =
-        shards().stream()
-            .filter(shard -> !before.contains(shard))
-            .findAny()
-            .orElseThrow(() -> new IllegalStateException("the split created no shard"));
+    String parent = before.get(choice % before.size());
+    splitOff = created(cluster.operate("admin", "shard", "split", parent, wait, "-o", "json"));
+  }
+
+  /// Returns the shard that a command has created. Automatic splits may have created others.
+  private static String created(String output) {
+    return CREATED
+        .matcher(output)
+        .results()
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("no shard was created: " + output))
+        .group(1);
   }
 
   /// Begins to raise the replication factor if that is wanted and accepted, or else to lower it.
