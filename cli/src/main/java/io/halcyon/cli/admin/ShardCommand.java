@@ -11,7 +11,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.node.movement.TemporaryRefusals;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
@@ -202,7 +201,7 @@ final class ShardCommand implements Runnable {
       }
     }
 
-    /// Waits first for what the cluster may have begun by itself, such as a split.
+    /// Asks again while a split or merge lasts longer than one request may.
     private ChangeRingResponse begin(
         AdminConnection admin, ChangeRingRequest request, Terminal terminal, Progress progress) {
       String reported = "";
@@ -210,16 +209,17 @@ final class ShardCommand implements Runnable {
         try {
           return admin.changeRing(request);
         } catch (HalcyonException e) {
-          String cause = TemporaryRefusals.cause(e.failure()).orElseThrow(() -> e);
-          if (request.hasUndo() || progress.elapsed().compareTo(patience) >= 0) {
+          if (!(e.failure() instanceof Failure.Overloaded busy)
+              || progress.elapsed().compareTo(patience) >= 0) {
             throw e;
           }
+          String cause = busy.detail();
           if (!cause.equals(reported)) {
             terminal.err().println("waiting: " + cause);
             terminal.flush();
             reported = cause;
           }
-          pause(POLL_MILLIS_MIN);
+          pause(busy.retryAfter().toMillis());
         }
       }
     }

@@ -45,8 +45,6 @@ import org.slf4j.LoggerFactory;
 /// Creating and removing are never undone and each step may be repeated, so a deposed driver does
 /// no harm. Each of {@link #create} and {@link #remove} is called by one thread at a time.
 public final class GroupLifecycle {
-  static final String CREATING = TemporaryRefusals.because("a placement rule is being created");
-
   private static final Logger log = LoggerFactory.getLogger(GroupLifecycle.class);
 
   /// A power of two, so that halving keeps the vnodes of the narrow range equal.

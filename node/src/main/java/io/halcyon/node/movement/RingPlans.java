@@ -17,10 +17,10 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.state.Placements;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -71,25 +71,20 @@ public final class RingPlans {
 
   /// Returns whether a change of the ring is in progress; there is one at a time.
   public static boolean isChanging(ClusterState state) {
-    return state.hasSplit()
-        || state.hasRingChange()
-        || state.hasTokenMove()
-        || Placements.isCreating(state);
+    return RingRefusal.inProgress(state).isPresent();
   }
 
   private ClusterState planned(ClusterState state) {
-    if (Placements.isCreating(state)) {
-      throw invalid(GroupLifecycle.CREATING);
-    }
-    if (state.hasSplit()) {
-      throw invalid(
-          TemporaryRefusals.because("s" + state.getSplit().getParent() + " is being split"));
-    }
     if (request.hasUndo()) {
+      Optional<RingRefusal> irreversible = RingRefusal.irreversible(state);
+      if (irreversible.isPresent()) {
+        throw invalid(irreversible.get().cause() + ", which cannot be undone");
+      }
       return undone(state);
     }
-    if (state.hasRingChange() || state.hasTokenMove()) {
-      throw invalid("tokens are already moving; wait for the move to finish, or undo it");
+    Optional<RingRefusal> refused = RingRefusal.inProgress(state);
+    if (refused.isPresent()) {
+      throw refused.get().exception("");
     }
     Ring ring = Rings.parse(state.getRing());
     try {

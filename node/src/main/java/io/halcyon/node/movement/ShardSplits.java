@@ -1,6 +1,5 @@
 package io.halcyon.node.movement;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
@@ -12,7 +11,6 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
 import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.state.Placements;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,48 +23,43 @@ public final class ShardSplits {
   private ShardSplits() {}
 
   /// Returns why a shard cannot split now; empty if it can.
-  public static Optional<String> refusal(ClusterState state, ShardId parent) {
+  public static Optional<RingRefusal> refusal(ClusterState state, ShardId parent) {
     if (Levels.of(state) < Levels.SPLITS) {
       return Optional.of(
-          "splitting needs cluster version " + Levels.SPLITS + "; finalize the upgrade first");
+          RingRefusal.invalid(
+              "splitting needs cluster version " + Levels.SPLITS + "; finalize the upgrade first"));
     }
     if (parent.equals(ShardId.SYSTEM)) {
-      return Optional.of("it is the system shard, which owns no tokens");
+      return Optional.of(RingRefusal.invalid("it is the system shard, which owns no tokens"));
     }
-    if (state.hasSplit()) {
-      return Optional.of(
-          TemporaryRefusals.because("s" + state.getSplit().getParent() + " is being split"));
-    }
-    if (Placements.isCreating(state)) {
-      return Optional.of(GroupLifecycle.CREATING);
-    }
-    if (state.hasRingChange() || state.hasTokenMove()) {
-      return Optional.of("tokens are moving; wait for the move to finish, or undo it");
+    Optional<RingRefusal> inProgress = RingRefusal.inProgress(state);
+    if (inProgress.isPresent()) {
+      return inProgress;
     }
     if (!state.getRing().getShardsList().contains(parent.value())) {
-      return Optional.of("it is not on the ring");
+      return Optional.of(RingRefusal.invalid("it is not on the ring"));
     }
     ShardRecord record = record(state, parent.value());
     if (record.hasMove()) {
-      return Optional.of(TemporaryRefusals.because("one of its replicas is moving"));
+      return Optional.of(RingRefusal.temporary("one of its replicas is moving"));
     }
     if (2 * MoveCalls.hosts(state, parent.value()).size() <= record.getReplicasCount()) {
-      return Optional.of("it has no majority of replicas on active nodes");
+      return Optional.of(RingRefusal.invalid("it has no majority of replicas on active nodes"));
     }
     if (Rings.parse(state.getRing()).refinedFor(parent).isEmpty()) {
-      return Optional.of("it has one virtual node, and the ring has no room for more");
+      return Optional.of(
+          RingRefusal.invalid("it has one virtual node, and the ring has no room for more"));
     }
     return Optional.empty();
   }
 
   /// Returns the state in which a split is recorded; {@link ShardSplitter} carries it out.
   ///
-  /// @throws HalcyonException with `Invalid` if there is a {@link #refusal}
+  /// @throws HalcyonException if there is a {@link #refusal}
   public static ClusterState begin(ClusterState state, ShardId parent) {
-    Optional<String> refused = refusal(state, parent);
+    Optional<RingRefusal> refused = refusal(state, parent);
     if (refused.isPresent()) {
-      throw new HalcyonException(
-          new Failure.Invalid("shard " + parent + " cannot be split: " + refused.get()));
+      throw refused.get().exception("shard " + parent + " cannot be split: ");
     }
     Ring ring = Rings.parse(state.getRing()).refinedFor(parent).orElseThrow();
     List<Long> vnodes = ring.vnodesOf(parent);

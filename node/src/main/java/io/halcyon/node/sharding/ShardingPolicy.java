@@ -2,6 +2,7 @@ package io.halcyon.node.sharding;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.node.movement.RingRefusal;
 import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardingDecision;
@@ -137,7 +138,7 @@ final class ShardingPolicy {
     private Optional<String> splitRefusal(ShardingDecision split) {
       return state.getShardsCount() > SHARDS_MAX
           ? Optional.of("the cluster has the maximum of " + SHARDS_MAX + " shards")
-          : ShardSplits.refusal(state, new ShardId(split.getShard()));
+          : ShardSplits.refusal(state, new ShardId(split.getShard())).map(RingRefusal::cause);
     }
 
     private void holdBack(ShardingDecision change, String obstacle) {

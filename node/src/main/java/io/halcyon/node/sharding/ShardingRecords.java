@@ -93,7 +93,7 @@ public final class ShardingRecords {
 
   /// Returns the state in which a split or merge has begun, with its reason.
   ///
-  /// @throws HalcyonException with `Invalid` if the shard cannot split
+  /// @throws HalcyonException if the shard cannot split
   static ClusterState begun(ClusterState state, ShardingDecision decision, long nowMillis) {
     ShardingDecision.Builder recorded = decision.toBuilder().setMillis(nowMillis);
     ShardId shard = new ShardId(decision.getShard());

@@ -79,7 +79,7 @@ class ShardSplitsTest {
     assertRefused(cluster().setLevel(Levels.SPLITS - 1), 1, "cluster version 13");
     assertRefused(cluster(), 0, "system shard");
     assertRefused(cluster(), 7, "not on the ring");
-    assertRefused(cluster().setTokenMove(TokenMove.getDefaultInstance()), 1, "tokens are moving");
+    assertRefused(cluster().setTokenMove(TokenMove.getDefaultInstance()), 1, "already moving");
     assertRefused(cluster().clearNodes(), 1, "no majority");
     assertRefused(ShardSplits.begin(cluster().build(), PARENT).toBuilder(), 2, "s1 is being split");
     ClusterState.Builder moving = cluster();

@@ -302,7 +302,8 @@ public final class ClusterAdmin {
           route.confirmed(next);
           return result;
         } catch (HalcyonException e) {
-          if (!e.failure().safeToRetry()) {
+          // A busy node is no reason to look for another leader.
+          if (!e.failure().safeToRetry() || e.failure() instanceof Failure.Overloaded) {
             throw e;
           }
           // Why the leader refuses matters more than who does not lead.
