@@ -60,13 +60,13 @@ public final class Purger {
       long begun = clock.monotonicNanos();
       RecordPage page = leader.store().splits().planPurge(tokens, cursor, PAGE_BYTES);
       if (page.count() > 0) {
-        RecordCopy.await(leader, purge.remove(tokens, page.effects()));
+        RecordWrites.await(leader.shard(), purge.remove(tokens, page.effects()));
       }
       cursor = page.next();
       // Leaves at least half of the time to clients.
       RecordCopy.pause(Duration.ofNanos(clock.monotonicNanos() - begun));
     }
-    RecordCopy.await(leader, purge.finish(tokens, epoch));
+    RecordWrites.await(leader.shard(), purge.finish(tokens, epoch));
     log.atInfo().addKeyValue("shard", leader.shard()).log("records of the other half purged");
   }
 

@@ -10,15 +10,11 @@ import io.halcyon.proto.internal.v1.MoveTokensResponse;
 import io.halcyon.rpc.Failures;
 import io.halcyon.txn.movement.Session;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /// Copies records from a replica of the source into the log of the target's leader, a part of them
@@ -28,8 +24,6 @@ import java.util.function.BooleanSupplier;
 /// Every page that was read is written, or the copy fails: the next slice tells the source to
 /// forget what it has told of touched records.
 final class RecordCopy {
-  private static final int WRITES_MAX = 3;
-  private static final int TIMEOUT_SECONDS = 10;
   private static final int PATIENCE = 400;
   private static final Executor READER = task -> Thread.ofVirtual().start(task);
 
@@ -38,7 +32,6 @@ final class RecordCopy {
   private final MoveTokensRequest request;
   private final Session session;
   private final TokenSet tokens;
-  private final Deque<CompletableFuture<Boolean>> writes = new ArrayDeque<>();
 
   /// The replica that is read.
   @FunctionalInterface
@@ -57,6 +50,7 @@ final class RecordCopy {
 
   /// @param over says when to end with the page that has been read, as if enough was copied
   MoveTokensResponse run(BooleanSupplier over) {
+    RecordWrites writes = new RecordWrites(leader.shard());
     long bytes = 0;
     MoveTokensResponse page = read(request.getCursor());
     while (true) {
@@ -68,10 +62,8 @@ final class RecordCopy {
       if (!page.getEffects().isEmpty()) {
         writes.add(leader.own().records(session, tokens, page.getEffects().toByteArray()));
       }
-      while (writes.size() > (last ? 0 : WRITES_MAX)) {
-        await(leader, writes.remove());
-      }
       if (next == null) {
+        writes.awaitAll();
         return MoveTokensResponse.newBuilder()
             .setBytes(bytes)
             .setMore(page.getMore())
@@ -119,25 +111,6 @@ final class RecordCopy {
       return page.join();
     } catch (CompletionException e) {
       throw new HalcyonException(Failures.fromException(e));
-    }
-  }
-
-  /// Waits until records are written.
-  ///
-  /// @throws HalcyonException if they are not, or nobody knows
-  static void await(Replica leader, CompletableFuture<Boolean> write) {
-    boolean written;
-    try {
-      written = write.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted"));
-    } catch (ExecutionException | TimeoutException e) {
-      throw new HalcyonException(new Failure.Ambiguous("moved records were not written in time"));
-    }
-    if (!written) {
-      throw new HalcyonException(
-          new Failure.Unavailable("shard " + leader.shard() + " does not take these records now"));
     }
   }
 }

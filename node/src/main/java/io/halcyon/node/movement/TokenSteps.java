@@ -163,25 +163,23 @@ public final class TokenSteps {
         ended.end();
       }
     }
+    RecordWrites writes = new RecordWrites(leader.shard());
+    BooleanSupplier over = slice();
     byte[] cursor = request.getCursor().toByteArray();
     long bytes = 0;
-    for (BooleanSupplier over = slice(); !over.getAsBoolean(); ) {
+    while (cursor != null && !over.getAsBoolean()) {
       RecordPage page = leader.store().records(tokens, cursor, CLEAR_BYTES, true);
       if (page.count() > 0) {
-        RecordCopy.await(
-            leader, leader.own().records(source ? null : session, tokens, page.effects()));
+        writes.add(leader.own().records(source ? null : session, tokens, page.effects()));
       }
       bytes += page.effects().length;
-      byte[] next = page.next();
-      if (next == null) {
-        return MoveTokensResponse.newBuilder().setBytes(bytes).build();
-      }
-      cursor = next;
+      cursor = page.next();
     }
+    writes.awaitAll();
     return MoveTokensResponse.newBuilder()
         .setBytes(bytes)
-        .setMore(true)
-        .setCursor(ByteString.copyFrom(cursor))
+        .setMore(cursor != null)
+        .setCursor(cursor == null ? ByteString.EMPTY : ByteString.copyFrom(cursor))
         .build();
   }
 }
