@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 final class UnreadableTables implements Runnable {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int F_GETFL = 3;
+  private static final int O_ACCMODE = 3;
+  private static final int O_RDONLY = 0;
 
   private final Controls controls;
 
@@ -69,10 +72,18 @@ final class UnreadableTables implements Runnable {
       // Chosen before any is duplicated, or a duplicate could be taken for a table.
       int[] chosen = descriptors().filter(each -> tables.matcher(target(each)).matches()).toArray();
       for (int descriptor : chosen) {
-        originals.put(descriptor, libc("dup", descriptor));
-        libc("dup2", source, descriptor);
+        // A compaction may have closed it since, and another file may have its number.
+        if (isReadOnly(descriptor) && tables.matcher(target(descriptor)).matches()) {
+          originals.put(descriptor, libc("dup", descriptor));
+          libc("dup2", source, descriptor);
+        }
       }
     }
+  }
+
+  /// A redirected write would fail with `EBADF`, which no disk causes.
+  private static boolean isReadOnly(int descriptor) {
+    return (libc("fcntl", descriptor, F_GETFL) & O_ACCMODE) == O_RDONLY;
   }
 
   /// A descriptor that the store has closed meanwhile may be another file's by now.

@@ -37,4 +37,18 @@ class UnreadableTablesTest {
       assertThat(bad.read(ByteBuffer.allocate(5), 0)).isEqualTo(5);
     }
   }
+
+  @Test
+  void aTableThatIsBeingWrittenStaysWritable() throws IOException {
+    Controls controls = Controls.open(directory.resolve("controls"));
+    Path file = Files.createDirectories(directory.resolve("stores/s1")).resolve("000008.sst");
+    try (var flush = Files.newOutputStream(file)) {
+      controls.wantUnreadable(1);
+      new UnreadableTables(controls).turn();
+
+      flush.write('x');
+    }
+
+    assertThat(file).hasContent("x");
+  }
 }
