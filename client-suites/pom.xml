@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>client-suites</artifactId>
   <description>Tests only: PostgreSQL's drivers, ORMs and tools against one embedded cluster.</description>

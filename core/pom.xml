@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>core</artifactId>
   <description>Vocabulary: clocks, tokens, ring, key codec, failures, configuration. No I/O, no threads.</description>

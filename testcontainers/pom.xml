@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>testcontainers</artifactId>
   <description>Halcyon in a container, for tests on Java 17 and later. Its tests are in chaos-tests, which builds the image.</description>

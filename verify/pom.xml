@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>verify</artifactId>
   <description>Workloads that check a running cluster's guarantees: for `halcyon verify` and the chaos tests.</description>

@@ -16,7 +16,7 @@ resources:
 images:
   - name: halcyon
     newName: registry.example.com/halcyon
-    newTag: 0.1.0
+    newTag: 0.3.0
 generatorOptions:
   disableNameSuffixHash: true
 secretGenerator:
