@@ -53,8 +53,8 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest code generator that Maven Central carries for Linux; generated stubs run on any later grpc. -->
     <protoc-gen-grpc.version>1.80.0</protoc-gen-grpc.version>
-    <!-- The version that grpc-netty of grpc.version brings. -->
-    <netty.version>4.2.17.Final</netty.version>
+    <!-- Raised apart from gRPC, which lags behind Netty's security fixes. The BOM below overrides gRPC's choice. -->
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
@@ -431,6 +431,10 @@
                   <message>Halcyon builds with JDK 25 or later, and this Maven runs on an older one. Run ./halcyon build or ./halcyon test, which find a JDK 25 by themselves, or set JAVA_HOME.</message>
                 </requireJavaVersion>
                 <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
+                <bannedDependencies>
+                  <excludes><exclude>io.netty:netty-codec-http2:(,4.2.19.Final)</exclude></excludes>
+                  <message>Before 4.2.19, Netty grows a buffer without bound on repeated HTTP/2 SETTINGS frames.</message>
+                </bannedDependencies>
               </rules>
             </configuration>
           </execution>
