@@ -3,6 +3,7 @@ package io.halcyon.node;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,11 +61,11 @@ final class ChildStores {
   }
 
   private synchronized void write(ShardStore store, ShardId child) {
-    if (!needed(child) || Files.isDirectory(checkpoint(child))) {
-      return;
-    }
     Path partial = root.resolve(PARTIAL + child);
     try {
+      if (!needed(child) || hasCheckpoint(child)) {
+        return;
+      }
       DurableFiles.createDirectories(root);
       StoreHome.deleteTree(partial);
       store.splits().link(partial.resolve("store"));
@@ -75,7 +75,7 @@ final class ChildStores {
           .addKeyValue("shard", store.shard())
           .addKeyValue("child", child)
           .log("checkpoint of the child written");
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw new HalcyonException(
           new Failure.Unavailable("the first store of " + child + " cannot be written: " + e), e);
     }
@@ -96,28 +96,25 @@ final class ChildStores {
         && !directory.hasHeld(child)
         && view.hosts(self, parent)
         && passedEpochs.getOrDefault(parent, 0L) < shard.getSplitEpoch()
-        && !Files.isDirectory(checkpoint(child));
+        && !hasCheckpoint(child);
   }
 
   /// Makes a shard's checkpoint its store, if it has a checkpoint and has never been opened.
   synchronized void install(ShardId child, Path store, RatisHost raft) {
-    if (Files.isDirectory(checkpoint(child)) && !Files.exists(store) && needed(child)) {
-      try {
+    try {
+      if (hasCheckpoint(child) && !StrictFiles.exists(store) && needed(child)) {
         raft.createLog(child);
         DurableFiles.move(checkpoint(child), store);
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot install the first store of " + child, e);
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot install the first store of " + child, e);
     }
   }
 
   /// Deletes the checkpoints that no replica will use.
   synchronized void deleteUnneeded() {
-    if (!Files.isDirectory(root)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(root)) {
-      for (Path file : files.toList()) {
+    try {
+      for (Path file : StrictFiles.list(root)) {
         if (ShardId.parse(file.getFileName().toString()).filter(this::needed).isEmpty()) {
           // Renamed first, so that a crash leaves no incomplete store under a shard's name.
           StoreHome.deleteTree(Files.move(file, root.resolve(PARTIAL + Randomness.identity())));
@@ -125,6 +122,14 @@ final class ChildStores {
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete unused checkpoints in " + root, e);
+    }
+  }
+
+  private boolean hasCheckpoint(ShardId child) {
+    try {
+      return StrictFiles.isDirectory(checkpoint(child));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot look for the first store of " + child, e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.node;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.identity.NodeDirectory;
@@ -14,8 +15,6 @@ import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /// Purges a node's files for an erasure, and reports all that may still hold erased data. Stores
 /// are rewritten in the background, one at a time. The system shard has no user data.
@@ -119,14 +117,14 @@ final class NodePurge {
       node.raft().existing().stream()
           .filter(shard -> !open.contains(shard))
           .forEach(shard -> obstacles.add(shard + ": the replica has a log but is not open"));
-      for (Path path : list(directory.stores())) {
+      for (Path path : StrictFiles.list(directory.stores())) {
         String name = path.getFileName().toString().replace(StagedFiles.SUFFIX, "");
         if (ShardId.parse(name).filter(open::contains).isEmpty()
-            && !(Files.isDirectory(path) && list(path).isEmpty())) {
+            && !(StrictFiles.isDirectory(path) && StrictFiles.list(path).isEmpty())) {
           obstacles.add(path + " is a checkpoint, or belongs to no open replica");
         }
       }
-      list(directory.outgoing())
+      StrictFiles.list(directory.outgoing())
           .forEach(path -> obstacles.add("the checkpoint " + path + " is being sent"));
       if (obstacles.isEmpty()) {
         // Not earlier: until its replica is rebuilt, a damaged copy may be needed.
@@ -139,17 +137,9 @@ final class NodePurge {
   }
 
   private static void delete(Path tree) throws IOException {
-    if (Files.exists(tree)) {
+    if (StrictFiles.exists(tree)) {
       StoreHome.deleteTree(tree);
       DurableFiles.force(tree.resolveSibling("."));
-    }
-  }
-
-  private static List<Path> list(Path parent) throws IOException {
-    try (Stream<Path> children = Files.list(parent)) {
-      return children.toList();
-    } catch (NoSuchFileException _) {
-      return List.of();
     }
   }
 }

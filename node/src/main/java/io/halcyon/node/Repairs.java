@@ -1,6 +1,7 @@
 package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.repair.ReplicaRepair;
@@ -144,12 +145,11 @@ final class Repairs {
     try {
       // Removed only if nothing has failed since the last failure was taken.
       while (!failures.remove(shard, TAKEN)) {
-        if (failures.put(shard, TAKEN) instanceof Failure.Corrupted
-            || resources.directory().isRepairing(shard)) {
-          // The mark cannot be written to a full disk.
-          var _ = resources.refusals().insist(() -> unwanted(shard), () -> replace(shard));
-        } else {
-          reopen(shard);
+        boolean damaged = failures.put(shard, TAKEN) instanceof Failure.Corrupted;
+        // The mark cannot be written to a full disk, nor looked for on a failing one.
+        var _ = resources.refusals().insist(() -> unwanted(shard), () -> recover(shard, damaged));
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
         }
       }
       done = true;
@@ -160,6 +160,14 @@ final class Repairs {
         // The next failure begins anew.
         failures.remove(shard);
       }
+    }
+  }
+
+  private void recover(ShardId shard, boolean damaged) throws InterruptedException {
+    if (damaged || resources.directory().isRepairing(shard)) {
+      replace(shard);
+    } else {
+      reopen(shard);
     }
   }
 
@@ -229,7 +237,7 @@ final class Repairs {
       StoreHome.deleteCheckpoints(store);
       if (again) {
         StoreHome.deleteTree(store);
-      } else if (Files.exists(store)) {
+      } else if (StrictFiles.exists(store)) {
         Path aside = resources.directory().damaged().resolve(shard.toString());
         StoreHome.deleteTree(aside);
         Files.createDirectories(aside.getParent());

@@ -22,7 +22,7 @@ public final class DurableFiles {
   /// Makes a directory and those above it, as far as they are not there.
   public static void createDirectories(Path directory) throws IOException {
     Path above = directory.toAbsolutePath().getParent();
-    if (above != null && !Files.isDirectory(directory)) {
+    if (above != null && !StrictFiles.isDirectory(directory)) {
       createDirectories(above);
       Files.createDirectories(directory);
       force(above);

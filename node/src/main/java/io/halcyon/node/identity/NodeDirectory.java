@@ -1,6 +1,7 @@
 package io.halcyon.node.identity;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +116,7 @@ public final class NodeDirectory implements AutoCloseable {
   /// @throws IOException if the file is damaged: the node must not guess who it is
   public Optional<NodeIdentity> identity() throws IOException {
     Path file = root.resolve(IDENTITY);
-    if (!Files.exists(file)) {
+    if (!StrictFiles.exists(file)) {
       return Optional.empty();
     }
     try {
@@ -187,19 +187,18 @@ public final class NodeDirectory implements AutoCloseable {
   /// Returns whether this node has ever held a replica of the shard: then its log must be there, or
   /// the replica has forgotten what it acknowledged.
   public boolean hasHeld(ShardId shard) {
-    return Files.exists(mark("held", shard));
+    return isMarked("held", shard);
   }
 
   /// Returns the shards whose replicas this node holds or has lost.
   public Set<ShardId> held() {
     Set<ShardId> found = new TreeSet<>();
-    Path marks = root.resolve("held");
-    if (Files.isDirectory(marks)) {
-      try (Stream<Path> files = Files.list(marks)) {
-        files.forEach(file -> ShardId.parse(file.getFileName().toString()).ifPresent(found::add));
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot list the replicas in " + root, e);
+    try {
+      for (Path file : StrictFiles.list(root.resolve("held"))) {
+        ShardId.parse(file.getFileName().toString()).ifPresent(found::add);
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot list the replicas in " + root, e);
     }
     return found;
   }
@@ -222,7 +221,7 @@ public final class NodeDirectory implements AutoCloseable {
   /// Returns whether a replacement of this node's replica of the shard was begun and not finished:
   /// what is there must not vote.
   public boolean isRepairing(ShardId shard) {
-    return Files.exists(mark("repairing", shard));
+    return isMarked("repairing", shard);
   }
 
   /// Remembers that the replica is being replaced; returns false if it was known.
@@ -242,8 +241,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private boolean mark(String kind, String what, ShardId shard) {
-    Path file = mark(kind, shard);
-    if (Files.exists(file)) {
+    if (isMarked(kind, shard)) {
       return false;
     }
     try {
@@ -255,6 +253,14 @@ public final class NodeDirectory implements AutoCloseable {
     return true;
   }
 
+  private boolean isMarked(String kind, ShardId shard) {
+    try {
+      return StrictFiles.exists(mark(kind, shard));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot look for " + mark(kind, shard), e);
+    }
+  }
+
   private Path mark(String kind, ShardId shard) {
     return root.resolve(kind).resolve(shard.toString());
   }
@@ -264,7 +270,7 @@ public final class NodeDirectory implements AutoCloseable {
   /// @throws IOException if the node has an identity and its bound is damaged or missing
   public FileHlcBound hlcBound(PhysicalClock physical) throws IOException {
     return FileHlcBound.open(
-        root.resolve("hlc-bound"), physical, Files.exists(root.resolve(IDENTITY)));
+        root.resolve("hlc-bound"), physical, StrictFiles.exists(root.resolve(IDENTITY)));
   }
 
   private synchronized void replace(String name, byte[] content) throws IOException {

@@ -3,6 +3,7 @@ package io.halcyon.node.identity;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.proto.internal.v1.ClusterDelta;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.rpc.state.ClusterDeltas;
@@ -31,11 +32,11 @@ final class StateFiles {
   }
 
   Optional<ClusterState> read() throws IOException {
-    if (!Files.exists(snapshotFile)) {
+    if (!StrictFiles.exists(snapshotFile)) {
       return Optional.empty();
     }
     ClusterState base = parse(snapshotFile, ClusterState.parser());
-    if (!Files.exists(deltaFile)) {
+    if (!StrictFiles.exists(deltaFile)) {
       return Optional.of(base);
     }
     ClusterDelta delta = parse(deltaFile, ClusterDelta.parser());

@@ -3,6 +3,7 @@ package io.halcyon.node.recovery;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.identity.NodeDirectory;
@@ -41,7 +42,7 @@ public final class StoppedNode implements AutoCloseable {
   ///
   /// @throws IOException if it is none, or the node runs
   public static StoppedNode open(Path data) throws IOException {
-    if (!Files.isDirectory(data)) {
+    if (!StrictFiles.isDirectory(data)) {
       throw noNode(data);
     }
     NodeDirectory directory = NodeDirectory.open(data);

@@ -1,5 +1,6 @@
 package io.halcyon.node.recovery;
 
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
@@ -79,7 +80,7 @@ public record Survivor(NodeId node, long incarnation, ClusterState state, List<H
   ///
   /// @throws IOException if the file cannot be read, or is not a whole report
   public static Survivor read(Path file) throws IOException {
-    boolean plausible = Files.isRegularFile(file) && Files.size(file) <= FILE_BYTES_MAX;
+    boolean plausible = StrictFiles.isRegularFile(file) && Files.size(file) <= FILE_BYTES_MAX;
     String text = plausible ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";
     String body = text.substring(0, Math.max(0, text.lastIndexOf(' ')));
     if (!body.startsWith(FORMAT + " ") || !text.endsWith(" " + checksum(body))) {

@@ -9,11 +9,16 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeDirectoryTest {
   private static final NodeIdentity IDENTITY = new NodeIdentity("c1", new NodeId(7), 12);
@@ -171,6 +176,29 @@ class NodeDirectoryTest {
       assertThatThrownBy(() -> directory.hlcBound(new FakeClock()))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("missing or empty");
+    }
+  }
+
+  /// A link to itself makes `stat` fail with another error than "no such file".
+  @ParameterizedTest
+  @ValueSource(strings = {"identity.properties", "cluster-state.pb", "held", "repairing"})
+  void aFileThatCannotBeLookedUpIsNotTakenForAbsent(String name) throws IOException {
+    ShardId shard = new ShardId(1);
+    try (NodeDirectory directory = NodeDirectory.open(parent)) {
+      Files.createSymbolicLink(parent.resolve(name), Path.of(name));
+
+      List<ThrowingCallable> questions =
+          switch (name) {
+            case "identity.properties" ->
+                List.of(directory::identity, () -> directory.hlcBound(new FakeClock()));
+            case "cluster-state.pb" -> List.of(directory::state);
+            case "held" -> List.of(directory::held, () -> directory.hasHeld(shard));
+            default -> List.of(() -> directory.isRepairing(shard));
+          };
+
+      questions.forEach(question ->
+          assertThatThrownBy(question)
+              .isInstanceOfAny(IOException.class, UncheckedIOException.class));
     }
   }
 }

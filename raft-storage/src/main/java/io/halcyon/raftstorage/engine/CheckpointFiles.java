@@ -2,10 +2,12 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
@@ -74,14 +76,15 @@ final class CheckpointFiles {
 
   /// Lists the files that make up a store, relative to its directory; not RocksDB's logs and locks.
   private static List<Path> list(Path directory) throws IOException {
+    List<Path> names = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(Path::getFileName)
-          .filter(CheckpointFiles::belongs)
-          .sorted()
-          .toList();
+      for (Path file : files.sorted().toList()) {
+        if (belongs(file.getFileName()) && StrictFiles.isRegularFile(file)) {
+          names.add(file.getFileName());
+        }
+      }
     }
+    return names;
   }
 
   private static boolean belongs(Path name) {

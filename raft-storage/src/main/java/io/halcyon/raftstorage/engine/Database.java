@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.WouldBlockException;
 import java.io.IOException;
@@ -90,28 +91,52 @@ final class Database implements AutoCloseable {
   }
 
   static Database open(ShardId shard, Path directory, StorageEnvironment environment) {
+    Mode mode;
     try {
       Files.createDirectories(directory);
+      mode = isNew(shard, directory) ? Mode.CREATE : Mode.WRITE;
+    } catch (ReadErrors.UnreadableFileException e) {
+      throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
       throw new HalcyonException(
-          new Failure.Unavailable("cannot create " + directory + ": " + e.getMessage()), e);
+          new Failure.Unavailable("cannot open " + directory + ": " + e.getMessage()), e);
     }
-    Database database = open(shard, directory, environment, false);
+    Database database = open(shard, directory, environment, mode);
     environment.memtables().add(database);
     return database;
   }
 
+  private enum Mode {
+    CREATE,
+    WRITE,
+    READ_ONLY
+  }
+
+  /// Left to itself, RocksDB creates an empty store wherever it cannot find `CURRENT`, and then
+  /// deletes the tables that are there.
+  private static boolean isNew(ShardId shard, Path directory) throws IOException {
+    if (ReadErrors.exists(directory.resolve("CURRENT"))) {
+      return false;
+    }
+    if (StrictFiles.list(directory).stream().anyMatch(file -> file.toString().endsWith(".sst"))) {
+      throw new HalcyonException(
+          new Failure.Corrupted(shard, "store " + directory + " has tables, but no file CURRENT"));
+    }
+    return true;
+  }
+
   static Database openReadOnly(ShardId shard, Path directory, StorageEnvironment environment) {
-    return open(shard, directory, environment, true);
+    return open(shard, directory, environment, Mode.READ_ONLY);
   }
 
   private static Database open(
-      ShardId shard, Path directory, StorageEnvironment environment, boolean readOnly) {
+      ShardId shard, Path directory, StorageEnvironment environment, Mode mode) {
     StoreOptions options = new StoreOptions(environment);
+    options.database().setCreateIfMissing(mode == Mode.CREATE);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
       RocksDB rocks =
-          readOnly
+          mode == Mode.READ_ONLY
               ? RocksDB.openReadOnly(
                   options.database(), directory.toString(), options.descriptors(), handles)
               : RocksDB.open(

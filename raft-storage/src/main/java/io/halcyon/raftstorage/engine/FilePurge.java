@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +78,12 @@ public final class FilePurge {
         DELETION_WAIT,
         () -> {
           Set<Path> live = liveTables();
-          return replaced.stream().allMatch(file -> live.contains(file) || Files.notExists(file));
+          for (Path file : replaced) {
+            if (!live.contains(file) && StrictFiles.exists(file)) {
+              return false;
+            }
+          }
+          return true;
         });
     var _ =
         guarded(() -> {

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,13 @@ public final class ReadErrors {
     return failure instanceof Failure.Corrupted damage && damage.detail().startsWith(PREFIX);
   }
 
+  /// Returns whether a file exists.
+  ///
+  /// @throws UnreadableFileException on a read error
+  public static boolean exists(Path file) throws IOException {
+    return reading(file, () -> StrictFiles.exists(file));
+  }
+
   /// Returns a file's content.
   ///
   /// @throws UnreadableFileException on a read error
@@ -67,11 +75,21 @@ public final class ReadErrors {
       return read.run();
     } catch (IOException e) {
       // The JDK has subclasses for failures to open, interrupts and ends of files.
-      boolean ofRead = e.getClass() == IOException.class && !Files.isDirectory(file);
+      boolean ofRead = e.getClass() == IOException.class && !isDirectory(file, e);
       if (ofRead || MEDIUM.matcher(e.toString()).find()) {
         throw new UnreadableFileException(file, e);
       }
       throw e;
+    }
+  }
+
+  /// Reading a directory fails like a read error does.
+  private static boolean isDirectory(Path file, IOException failedRead) {
+    try {
+      return StrictFiles.isDirectory(file);
+    } catch (IOException e) {
+      failedRead.addSuppressed(e);
+      return false;
     }
   }
 

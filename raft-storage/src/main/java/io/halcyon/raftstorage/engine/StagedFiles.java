@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.entry.Ingestion;
@@ -49,7 +50,7 @@ public final class StagedFiles implements AutoCloseable {
   /// Finds the files of a store, and deletes partial ones. The first file creates the directory.
   public static StagedFiles open(ShardId shard, Path store) throws IOException {
     var staged = new StagedFiles(shard, directoryOf(store));
-    if (Files.isDirectory(staged.directory)) {
+    if (StrictFiles.isDirectory(staged.directory)) {
       try (var paths = Files.newDirectoryStream(staged.directory)) {
         for (Path path : paths) {
           staged.recover(path);
@@ -85,7 +86,7 @@ public final class StagedFiles implements AutoCloseable {
 
   /// Lists the directory, partial files included, and makes the deletions so far durable.
   public List<Path> list() throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!StrictFiles.isDirectory(directory)) {
       return List.of();
     }
     try (var paths = Files.list(directory)) {
@@ -185,10 +186,19 @@ public final class StagedFiles implements AutoCloseable {
       throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
       throw new HalcyonException(
-          Files.notExists(path)
+          isMissing(path, e)
               ? new Failure.Corrupted(shard, "staged file " + path + " is missing")
               : new Failure.Unavailable("staged file " + path + " cannot be read: " + e),
           e);
+    }
+  }
+
+  private static boolean isMissing(Path path, IOException failedRead) {
+    try {
+      return !StrictFiles.exists(path);
+    } catch (IOException e) {
+      failedRead.addSuppressed(e);
+      return false;
     }
   }
 

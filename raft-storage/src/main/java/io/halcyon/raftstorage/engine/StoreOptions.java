@@ -74,7 +74,6 @@ final class StoreOptions implements AutoCloseable {
     StorageConfig config = environment.config();
     database = own(new DBOptions());
     database
-        .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setAtomicFlush(true)
         .setParanoidChecks(true)

@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.log;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
@@ -91,7 +92,7 @@ public final class StoreHome implements AutoCloseable {
   public static StoreHome open(ShardId shard, Path directory, StorageEnvironment environment)
       throws IOException {
     var home = new StoreHome(shard, directory, environment);
-    if (Files.isDirectory(home.ready)) {
+    if (StrictFiles.isDirectory(home.ready)) {
       home.swap();
     }
     deleteTree(home.retired);
@@ -243,7 +244,7 @@ public final class StoreHome implements AutoCloseable {
   }
 
   private void swap() throws IOException {
-    if (Files.isDirectory(directory)) {
+    if (StrictFiles.isDirectory(directory)) {
       deleteTree(retired);
       Files.move(directory, retired, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -314,7 +315,7 @@ public final class StoreHome implements AutoCloseable {
 
   /// Deletes a file or directory with all that is in it, if it exists.
   public static void deleteTree(Path path) throws IOException {
-    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+    if (!StrictFiles.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
     List<Path> deepestFirst;

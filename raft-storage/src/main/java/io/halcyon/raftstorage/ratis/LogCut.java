@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.ratis;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ReadErrors;
@@ -68,7 +69,7 @@ public final class LogCut {
   public static Optional<LogCut> plan(
       Path directory, String clusterId, ShardId shard, AppliedPosition stored) throws IOException {
     Path current = StoppedLog.group(directory, clusterId, shard).resolve("current");
-    if (!Files.isDirectory(current) || TermFile.damaged(current)) {
+    if (!StrictFiles.isDirectory(current) || TermFile.damaged(current)) {
       throw new HalcyonException(
           new Failure.Corrupted(
               shard, "its log, or the file of term and vote, is missing or damaged"));

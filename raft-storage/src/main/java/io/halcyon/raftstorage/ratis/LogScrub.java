@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ScrubPace;
@@ -37,7 +38,7 @@ final class LogScrub {
       if (damage.isPresent()) {
         throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
       }
-      if (!pace.read(file.toFile().length())) {
+      if (!pace.read(StrictFiles.sizeOrZero(file))) {
         return false;
       }
     }

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -188,14 +189,9 @@ final class LogSegments {
 
   /// Lists the files of the log in `current`.
   static List<Path> files(Path current) throws IOException {
-    if (!Files.isDirectory(current)) {
-      return List.of();
-    }
-    try (var all = Files.list(current)) {
-      return all.filter(file -> ANY.matcher(file.getFileName().toString()).matches())
-          .sorted()
-          .toList();
-    }
+    return StrictFiles.list(current).stream()
+        .filter(file -> ANY.matcher(file.getFileName().toString()).matches())
+        .toList();
   }
 
   /// Returns whether a log that nobody has open ends before an entry; false if its end is damaged.
@@ -215,7 +211,7 @@ final class LogSegments {
             new LogRetention.Segment(
                 Long.parseLong(name.group(1)),
                 Long.parseLong(name.group(2)),
-                file.toFile().length()));
+                StrictFiles.sizeOrZero(file)));
       }
     }
     closed.sort(Comparator.comparingLong(LogRetention.Segment::firstIndex));
@@ -224,11 +220,12 @@ final class LogSegments {
 
   /// Returns the open file of a log that is in use.
   static Open open(Path current) throws IOException {
-    return files(current).stream()
-        .filter(file -> file.getFileName().toString().startsWith(OPEN))
-        .map(file -> new Open(firstIndex(file), file.toFile().length()))
-        .findFirst()
-        .orElse(Open.NONE);
+    for (Path file : files(current)) {
+      if (file.getFileName().toString().startsWith(OPEN)) {
+        return new Open(firstIndex(file), StrictFiles.sizeOrZero(file));
+      }
+    }
+    return Open.NONE;
   }
 
   /// Returns the entries of a file, as far as they are right.

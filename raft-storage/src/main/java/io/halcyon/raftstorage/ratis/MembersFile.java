@@ -58,7 +58,7 @@ final class MembersFile {
   }
 
   private static Optional<LogEntryProto> entry(Path file) throws IOException {
-    if (!Files.exists(file)) {
+    if (!ReadErrors.exists(file)) {
       return Optional.empty();
     }
     try {

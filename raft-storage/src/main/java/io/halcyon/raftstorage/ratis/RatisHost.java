@@ -4,6 +4,7 @@ import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ReadErrors;
@@ -155,7 +156,7 @@ public final class RatisHost implements AutoCloseable {
       LogListener listener) {
     RaftGroupId group = names.group(shard);
     Path directory = groups.resolve(group.getUuid().toString());
-    boolean existed = Files.isDirectory(directory);
+    boolean existed = hasLog(shard, directory);
     StoreHome home = openStore(shard, directory, storeDirectory, environment);
     try {
       if (!existed && home.store().durable().term() != 0) {
@@ -173,6 +174,19 @@ public final class RatisHost implements AutoCloseable {
       home.close();
       throw e;
     }
+  }
+
+  private static boolean hasLog(ShardId shard, Path directory) {
+    try {
+      return StrictFiles.isDirectory(directory);
+    } catch (IOException e) {
+      throw unusableFiles(shard, e);
+    }
+  }
+
+  private static HalcyonException unusableFiles(ShardId shard, IOException e) {
+    return new HalcyonException(
+        new Failure.Unavailable("files of " + shard + " cannot be used: " + e), e);
   }
 
   /// Creates an empty log for a new replica that starts from a checkpoint. {@link #open} refuses a
@@ -220,8 +234,7 @@ public final class RatisHost implements AutoCloseable {
     } catch (ReadErrors.UnreadableFileException e) {
       throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
-      throw new HalcyonException(
-          new Failure.Unavailable("files of " + shard + " cannot be used: " + e), e);
+      throw unusableFiles(shard, e);
     }
   }
 
@@ -362,7 +375,7 @@ public final class RatisHost implements AutoCloseable {
           log.machine().home().delete();
         }
         StoreHome.deleteTree(directory);
-      } else if (Files.isDirectory(directory)) {
+      } else if (StrictFiles.isDirectory(directory)) {
         Path removed = removedLogs();
         Files.createDirectories(removed);
         StoreHome.deleteTree(removed.resolve(directory.getFileName()));

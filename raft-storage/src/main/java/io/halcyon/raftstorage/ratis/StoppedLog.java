@@ -3,13 +3,13 @@ package io.halcyon.raftstorage.ratis;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +82,7 @@ public final class StoppedLog {
   /// Reads all entries, unless there is damage, which it returns.
   private Optional<String> load(AppliedPosition stored, Consumer<EntryReader> entries)
       throws IOException {
-    if (!Files.isDirectory(current)) {
+    if (!StrictFiles.isDirectory(current)) {
       return Optional.of("its log is missing");
     }
     Optional<String> damage = LogSegments.damage(current);

@@ -58,7 +58,7 @@ final class SyncMark implements AutoCloseable {
   /// Returns the mark of a log; empty if it has none that is intact.
   static Optional<Position> read(Path current) throws IOException {
     Path path = current.resolve(NAME);
-    if (!Files.exists(path)) {
+    if (!ReadErrors.exists(path)) {
       return Optional.empty();
     }
     ByteBuffer bytes = ByteBuffer.wrap(ReadErrors.readAllBytes(path));

@@ -4,7 +4,6 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.raftstorage.engine.ReadErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +38,10 @@ final class TermFile implements RaftStorageMetadataFile {
     this.lastEntryTerm = lastEntryTerm;
     this.failed = failed;
     this.written = storage.getMetadataFile().getMetadata();
+    // Ratis takes a file that it cannot stat for a missing one, and would forget the vote.
+    if (written.getTerm() < term(storage.getStorageDir().getCurrentDir().toPath())) {
+      throw new IOException(file + " exists, but was not read");
+    }
   }
 
   /// Takes over the file of a storage that has just been opened. There is no public way to.
@@ -55,7 +58,7 @@ final class TermFile implements RaftStorageMetadataFile {
   /// Returns whether the file in a log's directory is there and tells no term and vote.
   static boolean damaged(Path current) throws IOException {
     Path file = current.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!ReadErrors.exists(file)) {
       return false;
     }
     List<String> lines = lines(file);
@@ -66,7 +69,7 @@ final class TermFile implements RaftStorageMetadataFile {
   /// Returns the term in a log's directory; 0 if none can be found.
   static long term(Path current) throws IOException {
     Path file = current.resolve(NAME);
-    return !Files.exists(file)
+    return !ReadErrors.exists(file)
         ? 0
         : lines(file).stream()
             .filter(line -> line.matches(TERM + "=[0-9]{1,18}"))

@@ -11,12 +11,15 @@ import io.halcyon.raftstorage.entry.EntryReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a fetch finds of earlier ones, and of the store.
 class StoreHomeTest {
@@ -86,6 +89,27 @@ class StoreHomeTest {
       assertThat(home.install()).isTrue();
       assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
     }
+  }
+
+  /// A link to itself makes `stat` fail with another error than "no such file".
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStoreWhoseCurrentFileIsNotFoundIsNotReplacedByAnEmptyOne(boolean statFails)
+      throws IOException {
+    write(home);
+    home.store().flush();
+    home.close();
+    Path current = directory.resolve("store/CURRENT");
+    Path aside = Files.move(current, directory.resolve("aside"));
+    if (statFails) {
+      Files.createSymbolicLink(current, current.getFileName());
+    }
+
+    assertThatThrownBy(this::open).hasMessageContaining("CURRENT");
+
+    Files.move(aside, current, StandardCopyOption.REPLACE_EXISTING);
+    open();
+    assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
   }
 
   private static void write(StoreHome home) {
