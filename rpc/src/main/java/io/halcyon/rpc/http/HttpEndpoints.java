@@ -8,11 +8,14 @@ import io.halcyon.rpc.Threads;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -30,11 +33,21 @@ import org.slf4j.LoggerFactory;
 /// Serves `/healthz` (the process is alive), `/readyz` (it can serve; else 503 with the reason),
 /// `/metrics` (Prometheus text) and further pages and actions over HTTP or HTTPS.
 ///
-/// Requests run on virtual threads, a bounded number at a time; more are answered 503. Thread-safe.
+/// Requests run on virtual threads. A bounded number of pages is computed at a time, and further
+/// requests are answered 503. The probes and `/metrics` each have slots of their own. No slot is
+/// held while the server waits for a client, and [ClientWaits] bounds those waits. Thread-safe.
 public final class HttpEndpoints implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoints.class);
   private static final int BACKLOG = 128;
   private static final int CONCURRENT_MAX = 64;
+  private static final int CLIENT_WAITS_MAX = 256;
+
+  /// For the TLS handshake and the whole request, and again for reading the response.
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(15);
+
+  /// The JDK's server keeps, for each connection, a buffer of twice the largest write.
+  private static final int WRITE_BYTES_MAX = 16 * 1024;
+
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   /// A page of another site cannot make a browser send it, so it cannot act in its user's name.
@@ -53,7 +66,13 @@ public final class HttpEndpoints implements AutoCloseable {
   private final Map<String, Function<URI, HttpPage>> pages;
   private final Map<String, Function<URI, HttpPage>> actions;
   private final Gate gate;
-  private final Semaphore running = new Semaphore(CONCURRENT_MAX);
+  private final ClientWaits waits;
+  private final Semaphore sharedSlots = new Semaphore(CONCURRENT_MAX);
+  private final Map<String, Semaphore> ownSlots =
+      Map.of(
+          "/healthz", new Semaphore(CONCURRENT_MAX),
+          "/readyz", new Semaphore(CONCURRENT_MAX),
+          "/metrics", new Semaphore(CONCURRENT_MAX));
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private HttpEndpoints(HttpServer server, ExecutorService executor, Builder builder) {
@@ -62,6 +81,7 @@ public final class HttpEndpoints implements AutoCloseable {
     this.pages = Map.copyOf(builder.pages);
     this.actions = Map.copyOf(builder.actions);
     this.gate = builder.gate;
+    this.waits = new ClientWaits(builder.clientTimeout, CLIENT_WAITS_MAX);
   }
 
   public static Builder builder() {
@@ -77,18 +97,42 @@ public final class HttpEndpoints implements AutoCloseable {
     if (closed.compareAndSet(false, true)) {
       server.stop(0);
       executor.shutdownNow();
+      waits.close();
     }
   }
 
+  /// Runs a task of the JDK's server, which reads one request and then calls [#serve].
+  private void execute(Runnable request) {
+    executor.execute(() -> {
+      waits.begin();
+      try {
+        request.run();
+      } finally {
+        waits.end();
+      }
+    });
+  }
+
   private void serve(HttpExchange exchange) throws IOException {
-    if (!running.tryAcquire()) {
-      send(exchange, HttpPage.text(503, "too many requests at a time\n"));
-      return;
+    // No page uses the request's body. Closing it reads and discards it.
+    exchange.getRequestBody().close();
+    if (!waits.end()) {
+      throw new InterruptedIOException("the request did not arrive in time");
+    }
+    HttpPage page = answerInSlot(exchange);
+    waits.begin();
+    send(exchange, page);
+  }
+
+  private HttpPage answerInSlot(HttpExchange exchange) {
+    Semaphore slots = ownSlots.getOrDefault(exchange.getRequestURI().getPath(), sharedSlots);
+    if (!slots.tryAcquire()) {
+      return HttpPage.text(503, "too many requests at a time\n");
     }
     try {
-      send(exchange, answer(exchange));
+      return answer(exchange);
     } finally {
-      running.release();
+      slots.release();
     }
   }
 
@@ -131,13 +175,19 @@ public final class HttpEndpoints implements AutoCloseable {
             .getResponseHeaders()
             .set("WWW-Authenticate", "Basic realm=\"Halcyon\", charset=\"UTF-8\"");
       }
-      if (exchange.getRequestMethod().equals("HEAD")) {
+      byte[] body = page.body();
+      if (body.length == 0 || exchange.getRequestMethod().equals("HEAD")) {
         exchange.sendResponseHeaders(page.status(), -1);
         return;
       }
-      byte[] body = page.body();
-      exchange.sendResponseHeaders(page.status(), body.length == 0 ? -1 : body.length);
-      exchange.getResponseBody().write(body);
+      exchange.sendResponseHeaders(page.status(), body.length);
+      OutputStream out = exchange.getResponseBody();
+      for (int from = 0; from < body.length; from += WRITE_BYTES_MAX) {
+        out.write(body, from, Math.min(WRITE_BYTES_MAX, body.length - from));
+      }
+      // Closing the exchange would hide a failure, and the server would keep the connection's
+      // buffers.
+      out.flush();
     }
   }
 
@@ -147,6 +197,7 @@ public final class HttpEndpoints implements AutoCloseable {
     private final Map<String, Function<URI, HttpPage>> actions = new TreeMap<>();
     private Gate gate = (login, from) -> Optional.empty();
     private @Nullable Tls tls;
+    private Duration clientTimeout = CLIENT_TIMEOUT;
 
     private Builder() {
       health(Optional::empty);
@@ -220,6 +271,12 @@ public final class HttpEndpoints implements AutoCloseable {
       return this;
     }
 
+    /// Sets how long the server waits for a client, for tests.
+    Builder clientTimeout(Duration timeout) {
+      clientTimeout = timeout;
+      return this;
+    }
+
     private HttpServer bind(InetSocketAddress address) throws IOException {
       if (tls == null) {
         return HttpServer.create(address, BACKLOG);
@@ -243,7 +300,7 @@ public final class HttpEndpoints implements AutoCloseable {
       ExecutorService executor = Threads.perTask("halcyon-http-");
       HttpEndpoints endpoints = new HttpEndpoints(server, executor, this);
       server.createContext("/", endpoints::serve);
-      server.setExecutor(executor);
+      server.setExecutor(endpoints::execute);
       server.start();
       return endpoints;
     }
