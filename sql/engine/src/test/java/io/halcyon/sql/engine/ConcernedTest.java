@@ -33,7 +33,8 @@ class ConcernedTest {
             "create function f() returns int return 1",
             "create function definer() returns int security definer return 1",
             "create view called as select f() from a",
-            "grant all on q, called to alice",
+            "create view tableless as select 1",
+            "grant all on q, called, tableless to alice",
             "alter sequence own owner to alice",
             "alter sequence inherited owner to team");
   }
@@ -59,6 +60,7 @@ class ConcernedTest {
           revoke select on b from alice              | b
           revoke select on v from alice              | a
           revoke select on called from alice         | a b child
+          revoke select on tableless from alice      | a b child
           revoke usage on sequence q from alice      | a b child
           alter sequence q owner to alice            |
           alter function f owner to alice            |

@@ -93,6 +93,8 @@ final class FullScans {
       Descriptor object, TableDescriptor table, boolean keepsAccess, CatalogSnapshot catalog) {
     return switch (object) {
       case TableDescriptor _ -> object.id() == table.id();
+      // No table stands for it, so like a function it may be in a statement on any.
+      case ViewDescriptor view when view.uses().isEmpty() -> !keepsAccess;
       case ViewDescriptor view ->
           catalog.all().stream()
               .anyMatch(each ->

@@ -126,7 +126,7 @@ class IncrementalCatalogPropertyTest {
     }
   }
 
-  @SeededTest(runs = 4)
+  @SeededTest(runs = 4, regressions = -182302607485724508L)
   void concurrentChangesConflictAsFullScansSay(RandomGenerator random) {
     RandomDdl.SETUP.forEach(admin::run);
     Set<Boolean> outcomes = new HashSet<>();
