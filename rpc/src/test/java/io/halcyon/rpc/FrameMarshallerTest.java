@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Seeds;
 import io.halcyon.proto.v1.Frame;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -78,7 +79,7 @@ class FrameMarshallerTest {
 
   @Test
   void randomBytesNeverThrowNorAllocateMoreThanThereIs() {
-    RandomGenerator random = Randomness.seeded(Long.getLong("halcyon.seed", 20_261_122));
+    RandomGenerator random = Randomness.seeded(Seeds.configured().one(20_261_122));
     for (int i = 0; i < 20_000; i++) {
       byte[] message = new byte[random.nextInt(40)];
       random.nextBytes(message);

@@ -7,7 +7,7 @@ import io.halcyon.chaos.cluster.FileSystem;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.nemesis.NemesisKind;
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Seeds;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.run.Watcher;
@@ -52,7 +52,7 @@ class ClusterChaosTest {
           WorkloadKind.MONOTONIC,
           WorkloadKind.SETS);
 
-  private final long seed = property("halcyon.seed", Randomness.identity() >>> 16);
+  private final long seed = Seeds.configured().one(1);
   private final long seconds = property("halcyon.chaos.seconds", 0);
 
   @Test

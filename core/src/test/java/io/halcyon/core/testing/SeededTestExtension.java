@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -17,9 +16,6 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /// Runs the methods that {@link SeededTest} marks.
 final class SeededTestExtension implements TestTemplateInvocationContextProvider {
-  /// The property that names the one seed to replay; empty means unset.
-  static final String SEED_PROPERTY = "halcyon.seed";
-
   private static final int RUNS_MAX = 100_000;
 
   @Override
@@ -32,22 +28,13 @@ final class SeededTestExtension implements TestTemplateInvocationContextProvider
       ExtensionContext context) {
     SeededTest test =
         AnnotationSupport.findAnnotation(context.getTestMethod(), SeededTest.class).orElseThrow();
-    return seeds(test, System.getProperty(SEED_PROPERTY)).mapToObj(SeededRun::new);
-  }
-
-  /// Returns the seeds to run, in order.
-  ///
-  /// @param replay the value of {@link #SEED_PROPERTY}
-  static LongStream seeds(SeededTest test, @Nullable String replay) {
-    if (replay != null && !replay.isBlank()) {
-      return LongStream.of(Long.parseLong(replay.strip()));
-    }
     if (test.runs() < 1 || test.runs() > RUNS_MAX) {
       throw new IllegalArgumentException(
           "runs must be within 1 and " + RUNS_MAX + ": " + test.runs());
     }
-    LongStream fresh = LongStream.generate(Randomness::identity).limit(test.runs());
-    return LongStream.concat(LongStream.of(test.regressions()), fresh);
+    return Seeds.configured()
+        .many(LongStream.of(test.regressions()), test.runs())
+        .mapToObj(SeededRun::new);
   }
 
   /// One run of the method with one seed.
@@ -80,7 +67,14 @@ final class SeededTestExtension implements TestTemplateInvocationContextProvider
     public void handleTestExecutionException(ExtensionContext context, Throwable failure)
         throws Throwable {
       throw new AssertionError(
-          "seed " + seed + " (replay with -D" + SEED_PROPERTY + "=" + seed + "): " + failure,
+          "seed "
+              + seed
+              + " (replay with -D"
+              + Seeds.REPLAY_PROPERTY
+              + "="
+              + seed
+              + "): "
+              + failure,
           failure);
     }
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +18,13 @@ class SeededTestTest {
   @SeededTest(
       runs = 3,
       regressions = {7, 8})
-  void runsTheRegressionsAndThenFreshSeeds(long seed) {
+  void runsTheRegressionsAndThenGeneratedSeeds(long seed) {
     SEEN.add(seed);
   }
 
   @AfterAll
   static void everySeedWasRun() {
-    if (isReplay()) {
+    if (Seeds.configured().replay().isPresent()) {
       assertThat(SEEN).hasSize(1);
     } else {
       assertThat(SEEN).hasSize(5).startsWith(7L, 8L).doesNotHaveDuplicates();
@@ -36,21 +37,25 @@ class SeededTestTest {
   }
 
   @Test
-  void replaysOnlyTheSeedThatThePropertyNames() throws ReflectiveOperationException {
-    assertThat(SeededTestExtension.seeds(annotation(), " -42 ").toArray()).containsExactly(-42);
-    assertThat(SeededTestExtension.seeds(annotation(), "").toArray()).hasSize(5);
-    assertThat(SeededTestExtension.seeds(annotation(), null).toArray()).hasSize(5);
-    assertThatThrownBy(() -> SeededTestExtension.seeds(annotation(), "x"))
-        .isInstanceOf(NumberFormatException.class);
+  void replaysOnlyTheSeedThatThePropertyNames() {
+    assertThat(Seeds.parse(" -42 ", true).many(LongStream.of(7), 3)).containsExactly(-42L);
+    assertThat(Seeds.parse("-42", true).one(7)).isEqualTo(-42);
+    assertThatThrownBy(() -> Seeds.parse("x", false)).isInstanceOf(NumberFormatException.class);
   }
 
-  private static SeededTest annotation() throws ReflectiveOperationException {
-    return SeededTestTest.class
-        .getDeclaredMethod("runsTheRegressionsAndThenFreshSeeds", long.class)
-        .getAnnotation(SeededTest.class);
+  @Test
+  void seedsAreTheSameInEveryBuild() {
+    assertThat(generated(false)).hasSize(3).isEqualTo(generated(false));
+    assertThat(Seeds.parse("", false).one(7)).isEqualTo(7);
   }
 
-  private static boolean isReplay() {
-    return !System.getProperty(SeededTestExtension.SEED_PROPERTY, "").isBlank();
+  @Test
+  void exploringDrawsNewSeeds() {
+    assertThat(generated(true)).hasSize(3).doesNotContainAnyElementsOf(generated(true));
+    assertThat(Seeds.parse("", true).one(-7)).isNotEqualTo(-7);
+  }
+
+  private static List<Long> generated(boolean explore) {
+    return Seeds.parse("", explore).many(LongStream.empty(), 3).boxed().toList();
   }
 }

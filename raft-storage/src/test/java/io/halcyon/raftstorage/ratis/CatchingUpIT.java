@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Seeds;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.log.TestEntries;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,14 +72,14 @@ class CatchingUpIT {
     running.forEach(cluster::stop);
   }
 
-  static IntStream seeds() {
-    int first = Integer.getInteger("halcyon.seed", 200);
-    return IntStream.range(first, first + Integer.getInteger("halcyon.seeds", 1));
+  static LongStream seeds() {
+    long first = Seeds.configured().one(200);
+    return LongStream.range(first, first + Integer.getInteger("halcyon.seeds", 1));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyReplicaGetsEverything(int seed) {
+  void everyReplicaGetsEverything(long seed) {
     RandomGenerator random = Randomness.seeded(seed);
     IntStream.rangeClosed(1, seed % 2 == 1 ? 5 : 3).mapToObj(NodeId::new).forEach(voters::add);
     voters.forEach(this::start);

@@ -2,6 +2,7 @@ package io.halcyon.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Seeds;
 import io.halcyon.testkit.simulation.ClockSimulation.Mutant;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class ClockSimulationTest {
 
   @Test
   void wrongClocksAreNotFollowedAndLastingStepsAre() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.configured().many(LongStream.empty(), SEEDS).toArray()) {
       assertThat(ClockSimulation.run(seed, Mutant.NONE)).as("seed " + seed).isEmpty();
     }
   }

@@ -2,16 +2,16 @@ package io.halcyon.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Seeds;
 import java.util.EnumSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// `-Dhalcyon.simulation.seeds=N` runs N fresh seeds besides the fixed ones; `-Dhalcyon.seed=S`
-/// runs seed S alone and prints its trace if it fails.
+/// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
+/// `-Dhalcyon.seed=S` runs seed S alone and prints its trace if it fails.
 class SimulationTest {
   private static final int FIXED = 100;
-  private static final int FRESH = 50;
+  private static final int GENERATED = 50;
 
   /// Seeds that once found something: a lost answer to a registration, a declaration that was
   /// proposed in a later term than the one in which it was decided.
@@ -68,13 +68,9 @@ class SimulationTest {
   }
 
   private static long[] seeds() {
-    String one = System.getProperty("halcyon.seed", "");
-    if (!one.isBlank()) {
-      return new long[] {Long.parseLong(one.strip())};
-    }
-    int fresh = Integer.getInteger("halcyon.simulation.seeds", FRESH);
-    LongStream fixed = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, FIXED));
-    return LongStream.concat(fixed, LongStream.generate(Randomness::identity).limit(fresh))
+    LongStream known = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, FIXED));
+    return Seeds.configured()
+        .many(known, Integer.getInteger("halcyon.simulation.seeds", GENERATED))
         .toArray();
   }
 

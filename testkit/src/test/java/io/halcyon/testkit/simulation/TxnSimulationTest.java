@@ -2,7 +2,7 @@ package io.halcyon.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Seeds;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// `-Dhalcyon.simulation.seeds=N` runs N fresh seeds besides the fixed ones; `-Dhalcyon.seed=S`
-/// runs seed S alone and prints its trace if it fails.
+/// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
+/// `-Dhalcyon.seed=S` runs seed S alone and prints its trace if it fails.
 class TxnSimulationTest {
   private static final int FIXED = 200;
-  private static final int FRESH = 50;
+  private static final int GENERATED = 50;
   private static final int MOVING = 60;
   private static final int IMPATIENT = 30;
 
@@ -46,7 +46,7 @@ class TxnSimulationTest {
   void transactionsAreStrictlySerializableAndHappenOnceUnderFaults() {
     int commits = 0;
     Map<TxnTurn, Integer> turns = new EnumMap<>(TxnTurn.class);
-    for (long seed : seeds(FIXED, FRESH)) {
+    for (long seed : seeds(FIXED, GENERATED)) {
       TxnSimulation.Result result = TxnSimulation.run(seed);
       assertThat(result.violation())
           .as(() -> "seed " + seed + " (replay with -Dhalcyon.seed=" + seed + ")\n" + tail(seed))
@@ -55,7 +55,7 @@ class TxnSimulationTest {
       result.turns().forEach((turn, count) -> turns.merge(turn, count, Integer::sum));
     }
     assertThat(commits).as("transactions committed").isPositive();
-    if (System.getProperty("halcyon.seed", "").isBlank()) {
+    if (Seeds.configured().replay().isEmpty()) {
       assertThat(turns)
           .as("every turn was taken")
           .containsOnlyKeys(
@@ -70,7 +70,7 @@ class TxnSimulationTest {
     EnumSet<TxnWeakening> none = EnumSet.noneOf(TxnWeakening.class);
     int moved = 0;
     int undone = 0;
-    for (long seed : seeds(MOVING, FRESH / 5)) {
+    for (long seed : seeds(MOVING, GENERATED / 5)) {
       TxnSimulation.Result result = TxnSimulation.run(seed, none, true, false);
       assertThat(result.violation())
           .as(() -> "seed " + seed + " (replay with -Dhalcyon.seed=" + seed + ")\n" + moving(seed))
@@ -78,7 +78,7 @@ class TxnSimulationTest {
       moved += result.turns().getOrDefault(TxnTurn.MOVED, 0);
       undone += result.turns().getOrDefault(TxnTurn.MOVE_UNDONE, 0);
     }
-    if (System.getProperty("halcyon.seed", "").isBlank()) {
+    if (Seeds.configured().replay().isEmpty()) {
       assertThat(moved).as("movements").isPositive();
       assertThat(undone).as("movements given up").isPositive();
     }
@@ -86,7 +86,7 @@ class TxnSimulationTest {
 
   @Test
   void whoGivesUpAtAnyMomentIsToldTheTruthAndLeavesNothing() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       assertThat(TxnSimulation.runImpatient(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runImpatient(seed, Set.of(), true)))
           .isEmpty();
@@ -95,7 +95,7 @@ class TxnSimulationTest {
 
   @Test
   void spilledWritesCommitAtomicallyInBatches() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       assertThat(TxnSimulation.runSpilling(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSpilling(seed, Set.of(), true)))
           .isEmpty();
@@ -104,7 +104,7 @@ class TxnSimulationTest {
 
   @Test
   void keysThatWereNotReadAreAtTheCommitAsTheyWerePresumed() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runInserting(seed, Set.of(), true)))
           .isEmpty();
@@ -113,7 +113,7 @@ class TxnSimulationTest {
 
   @Test
   void heldAndPrefetchedRowsChangeNoResult() {
-    for (long seed : seeds(IMPATIENT / 2, FRESH / 10)) {
+    for (long seed : seeds(IMPATIENT / 2, GENERATED / 10)) {
       assertThat(TxnSimulation.runHolding(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHolding(seed, Set.of(), true)))
           .isEmpty();
@@ -122,7 +122,7 @@ class TxnSimulationTest {
 
   @Test
   void aSequenceNeverRepeatsAValueAndIncreasesInRealTime() {
-    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
       assertThat(TxnSimulation.runSequence(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSequence(seed, Set.of(), true)))
           .isEmpty();
@@ -132,14 +132,14 @@ class TxnSimulationTest {
   @Test
   void locksOfAllModesHoldUntilTheCommitOrItFails() {
     int lost = 0;
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       TxnSimulation.Result result = TxnSimulation.runLocking(seed, Set.of(), false);
       assertThat(result.violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runLocking(seed, Set.of(), true)))
           .isEmpty();
       lost += result.turns().getOrDefault(TxnTurn.LOCK_LOST, 0);
     }
-    if (System.getProperty("halcyon.seed", "").isBlank()) {
+    if (Seeds.configured().replay().isEmpty()) {
       assertThat(lost).as("commits that found a lock lost").isPositive();
     }
   }
@@ -151,7 +151,7 @@ class TxnSimulationTest {
 
   @Test
   void aHandoverNeitherRevivesNorDropsALock() {
-    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
       assertThat(TxnSimulation.runHandingOver(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHandingOver(seed, Set.of(), true)))
           .isEmpty();
@@ -160,7 +160,7 @@ class TxnSimulationTest {
 
   @Test
   void erasuresLoseNoCommit() {
-    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
       assertThat(TxnSimulation.runErasing(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runErasing(seed, Set.of(), true)))
           .isEmpty();
@@ -169,7 +169,7 @@ class TxnSimulationTest {
 
   @Test
   void transactionsGoOnAcrossASplit() {
-    for (long seed : seeds(IMPATIENT / 3, FRESH / 10)) {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
       assertThat(TxnSimulation.runSplitting(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSplitting(seed, Set.of(), true)))
           .isEmpty();
@@ -178,7 +178,7 @@ class TxnSimulationTest {
 
   @Test
   void provisionalReadsAndIndexJoinsShowOneSnapshot() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       assertThat(TxnSimulation.runReadingInOneRound(seed, Set.of(), false).violation())
           .as(() ->
               "seed " + seed + "\n" + end(TxnSimulation.runReadingInOneRound(seed, Set.of(), true)))
@@ -188,7 +188,7 @@ class TxnSimulationTest {
 
   @Test
   void asynchronousReadsAndPagingChangeNoResult() {
-    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
       assertThat(TxnSimulation.runWithSlowDisks(seed, Set.of(), false).violation())
           .as(() ->
               "seed " + seed + "\n" + end(TxnSimulation.runWithSlowDisks(seed, Set.of(), true)))
@@ -198,7 +198,7 @@ class TxnSimulationTest {
 
   @Test
   void followersReadWhatWasCommittedAtClosedTimestamps() {
-    for (long seed : seeds(IMPATIENT / 5, FRESH / 20)) {
+    for (long seed : seeds(IMPATIENT / 5, GENERATED / 20)) {
       assertThat(TxnSimulation.runReadingAtFollowers(seed, Set.of(), false).violation())
           .as(() ->
               "seed "
@@ -228,14 +228,10 @@ class TxnSimulationTest {
         .isNotEqualTo(TxnSimulation.run(2, none, true).trace());
   }
 
-  private static long[] seeds(int fixed, int unknown) {
-    String one = System.getProperty("halcyon.seed", "");
-    if (!one.isBlank()) {
-      return new long[] {Long.parseLong(one.strip())};
-    }
-    int fresh = Integer.getInteger("halcyon.simulation.seeds", unknown);
+  private static long[] seeds(int fixed, int generated) {
     LongStream known = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, fixed));
-    return LongStream.concat(known, LongStream.generate(Randomness::identity).limit(fresh))
+    return Seeds.configured()
+        .many(known, Integer.getInteger("halcyon.simulation.seeds", generated))
         .toArray();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Seeds;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.util.List;
@@ -37,15 +38,10 @@ class InvertedIndexIT {
   private static EmbeddedCluster cluster;
   private static SqlClient sql;
 
-  private final long seed = seed();
+  private final long seed = Seeds.configured().one(1);
   private final Random random = new Random(seed);
 
   private int changes;
-
-  private static long seed() {
-    String given = System.getProperty("halcyon.seed", "");
-    return given.isBlank() ? 1 : Long.parseLong(given);
-  }
 
   @BeforeAll
   static void start() throws Exception {
