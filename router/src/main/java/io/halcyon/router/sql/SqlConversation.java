@@ -64,6 +64,9 @@ public final class SqlConversation implements OpenSession.Control {
   @GuardedBy("lock")
   private long current;
 
+  /// The id of the last statement received. It may have left the queue without running yet.
+  private volatile long newest;
+
   private volatile boolean gone;
   private volatile boolean ending;
 
@@ -94,6 +97,9 @@ public final class SqlConversation implements OpenSession.Control {
       cancel(request);
       outlet.takeOneMore();
     } else {
+      if (request.hasExecute() || request.hasDescribe()) {
+        newest = request.getId();
+      }
       requests.add(Optional.of(large.admit(request)));
     }
   }
@@ -103,7 +109,8 @@ public final class SqlConversation implements OpenSession.Control {
     synchronized (lock) {
       if (running != null && current == id) {
         cancel();
-      } else if (requests.stream().flatMap(Optional::stream).anyMatch(each -> each.getId() == id)) {
+      } else if ((id == newest && id > current)
+          || requests.stream().flatMap(Optional::stream).anyMatch(each -> each.getId() == id)) {
         cancelled.add(id);
       }
     }
@@ -334,6 +341,10 @@ public final class SqlConversation implements OpenSession.Control {
         running = null;
         session.answered();
       }
+    }
+    if (execute.getResetSession() && session.state() == SqlSession.State.IDLE) {
+      session.reset();
+      end.setSessionReset(true);
     }
     session.settings().tell(client);
     shown.idle(false);

@@ -259,15 +259,10 @@ final class SessionStatements {
           throw new SqlError(
               SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run inside a transaction block");
         }
-        session.named().deallocate(null);
-        session.cursors().close(null);
-        session.engine().names().unlockAll();
-        session.engine().names().forgetSequenceValues();
+        session.discardObjects();
         session.settings().resetAll();
         session.settings().reset(SetRole.AUTHORIZATION);
         session.settings().reset(SetRole.SETTING);
-        session.engine().dropTemporary();
-        session.engine().notifications().unlistenAll();
       }
       case "SEQUENCES" -> session.engine().names().forgetSequenceValues();
       case "PLANS" -> {

@@ -513,6 +513,23 @@ public final class SqlSession implements AutoCloseable {
     over(false);
   }
 
+  /// Restores the state in which the session was opened, for the next user of a pooled session.
+  /// Unlike `DISCARD ALL`, it also undefines custom settings. No transaction is under way.
+  public void reset() {
+    discardObjects();
+    settings.restoreInitial();
+  }
+
+  /// Drops all session state except the settings. No transaction is under way.
+  void discardObjects() {
+    named.deallocate(null);
+    cursors.close(null);
+    engine.names().unlockAll();
+    engine.names().forgetSequenceValues();
+    engine.dropTemporary();
+    engine.notifications().unlistenAll();
+  }
+
   public EngineSession engine() {
     return engine;
   }

@@ -66,6 +66,8 @@ public final class Settings {
 
   private final Map<String, String> told = new HashMap<>();
   private boolean allTold;
+  // Whether a value may differ from its initial one.
+  private boolean modified;
   private final SettingMemory memory = new SettingMemory(this::bytes);
 
   private SystemSettings system = SystemSettings.NONE;
@@ -251,6 +253,7 @@ public final class Settings {
     parsed = null;
     saved = null;
     allTold = false;
+    modified = true;
     return values;
   }
 
@@ -391,6 +394,19 @@ public final class Settings {
     assigned = Set.of();
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
     changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
+  }
+
+  /// Restores what the session began with, the role included, and undefines the custom settings
+  /// that were set since. No transaction is under way.
+  public void restoreInitial() {
+    if (modified) {
+      changing().clear();
+      values.putAll(initial);
+      beforeLocal.clear();
+      assigned = Set.of();
+      memory.shrink();
+      modified = false;
+    }
   }
 
   /// A transaction begins.
