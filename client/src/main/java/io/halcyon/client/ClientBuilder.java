@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects a client's settings, beginning with {@link ClientConfig#DEFAULT}; not thread-safe.
 public final class ClientBuilder {
   private final List<String> addresses = new ArrayList<>();
-  private Duration timeout = ClientConfig.DEFAULT.timeout();
+  private @Nullable Duration timeout;
   private RetryPolicy retry = ClientConfig.DEFAULT.retry();
   private int connectionsPerRouter = ClientConfig.DEFAULT.connectionsPerRouter();
   private int outstandingMax = ClientConfig.DEFAULT.outstandingMax();
@@ -41,7 +41,8 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Sets the timeout of each call, retries included.
+  /// Sets the timeout of each call, retries included. Unlike the default, it also ends SQL
+  /// statements.
   public ClientBuilder timeout(Duration perCall) {
     timeout = perCall;
     return this;
@@ -84,12 +85,13 @@ public final class ClientBuilder {
     return HalcyonClient.connect(
         new ClientConfig(
             addresses.isEmpty() ? ClientConfig.DEFAULT.addresses() : addresses,
-            timeout,
+            timeout == null ? ClientConfig.DEFAULT.timeout() : timeout,
             retry,
             connectionsPerRouter,
             outstandingMax,
             eventLoops,
             tls),
+        timeout != null,
         traceparent);
   }
 }

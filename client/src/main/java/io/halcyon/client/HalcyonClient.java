@@ -53,16 +53,18 @@ public final class HalcyonClient implements AutoCloseable {
     return builder().addresses(addresses).build();
   }
 
+  /// Connects in the background. The timeout ends SQL statements only if it is not the default.
   public static HalcyonClient connect(ClientConfig config) {
-    return connect(config, () -> "");
+    return connect(config, !config.timeout().equals(ClientConfig.DEFAULT.timeout()), () -> "");
   }
 
-  static HalcyonClient connect(ClientConfig config, Supplier<String> traceparent) {
+  static HalcyonClient connect(
+      ClientConfig config, boolean timeoutWasSet, Supplier<String> traceparent) {
     Session session = new Session(config, traceparent);
     return new HalcyonClient(
         session,
         new AsyncClient(session, config.timeout()),
-        new SqlClient(session, config.timeout()),
+        new SqlClient(session, config.timeout(), timeoutWasSet),
         new RetriedCalls(session, config.timeout()));
   }
 

@@ -37,7 +37,7 @@ final class Session implements AutoCloseable {
   static final int WINDOW_PER_CONNECTION = 2048;
 
   private static final ThreadLocal<@Nullable String> INHERITED_TRACE = new ThreadLocal<>();
-  private static final Failure CLOSED = new Failure.Unavailable("the client is closed");
+  static final Failure CLOSED = new Failure.Unavailable("the client is closed");
 
   private final ClientConfig config;
   private final Supplier<String> traceparent;

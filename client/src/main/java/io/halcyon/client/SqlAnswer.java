@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// What one request of a session is answered. Owned by the session's thread; {@link #cancel} by
 /// any.
 final class SqlAnswer {
+  private static final String QUERY_CANCELED = "57014";
+  private static final String COMPLETION_UNKNOWN = "40003";
+
   private final SqlSession session;
   private final SqlStream stream;
   private final long id;
@@ -19,20 +22,43 @@ final class SqlAnswer {
   /// Whether something may have been changed without our hearing of it, if the stream breaks.
   private boolean mayChange;
 
+  private final String sql;
+  private SqlDeadline deadline;
+
+  /// Whether the request was canceled at its deadline.
+  private boolean timedOut;
+
+  /// The session's count when the request was sent.
+  private final long commitsBefore;
+
+  private boolean abandoned;
   private boolean over;
 
-  SqlAnswer(SqlSession session, SqlStream stream, long id, boolean mayChange) {
+  SqlAnswer(
+      SqlSession session,
+      SqlStream stream,
+      long id,
+      String sql,
+      boolean mayChange,
+      SqlDeadline deadline) {
     this.session = session;
     this.stream = stream;
     this.id = id;
+    this.sql = sql;
     this.mayChange = mayChange;
+    this.deadline = deadline;
+    this.commitsBefore = session.commits();
+  }
+
+  void deadline(SqlDeadline other) {
+    deadline = other;
   }
 
   /// Returns the next message that is not the session's own affair; null at the end.
   ///
   /// @throws SqlException at the end, if the request has failed
-  /// @throws HalcyonException if the session has broken: `Ambiguous` if what it said may have been
-  ///   done
+  /// @throws HalcyonException if the session has broken or the deadline has passed: `Ambiguous` if
+  ///   something may have been written
   @Nullable SqlResponse next() {
     while (!over) {
       SqlResponse response = take();
@@ -40,16 +66,22 @@ final class SqlAnswer {
         case SETTING -> session.set(response.getSetting());
         case NOTICE -> session.notice(response.getNotice());
         case MAY_WRITE -> {
-          mayChange = true;
-          stream.send(
-              SqlRequest.newBuilder().setId(id).setMayWrite(response.getMayWrite()).build());
+          // After the deadline the cancel is the answer.
+          if (!timedOut) {
+            mayChange = true;
+            send(SqlRequest.newBuilder().setMayWrite(response.getMayWrite()));
+          }
+        }
+        case DONE -> {
+          session.completed(response.getDone().getTag());
+          return response;
         }
         case END -> {
           over = true;
           SqlEnd end = response.getEnd();
           session.ended(end);
           if (end.hasError()) {
-            throw new SqlException(end.getError());
+            throw explained(new SqlException(end.getError()));
           }
         }
         default -> {
@@ -60,10 +92,74 @@ final class SqlAnswer {
     return null;
   }
 
+  /// Reports the effect of the client's own cancel as the timeout that it is.
+  private RuntimeException explained(SqlException error) {
+    boolean canceled = error.sqlState().equals(QUERY_CANCELED);
+    if (!timedOut || abandoned || !(canceled || error.sqlState().equals(COMPLETION_UNKNOWN))) {
+      return error;
+    }
+    boolean mayHaveWritten =
+        !canceled
+            || session.commits() != commitsBefore
+            || (session.transaction() == SqlSession.Transaction.NONE && SqlText.isProcedural(sql));
+    return new HalcyonException(timeout(mayHaveWritten), error);
+  }
+
+  private Failure timeout(boolean mayHaveWritten) {
+    Failure exceeded = deadline.exceeded();
+    return mayHaveWritten
+        ? new Failure.Ambiguous(exceeded.message() + ", and may have committed changes")
+        : exceeded;
+  }
+
+  /// Waits for the next item. At the deadline it cancels the request and waits a little for the
+  /// outcome, which tells whether a write was committed.
+  private SqlStream.Item awaitItem() throws InterruptedException {
+    if (!timedOut) {
+      long left = deadline.leftNanos();
+      SqlStream.Item item = left > 0 ? stream.next(left) : null;
+      if (item != null) {
+        return item;
+      }
+      cancelAtDeadline();
+    }
+    SqlStream.Item item = stream.next(SqlDeadline.GRACE.leftNanos());
+    if (item == null) {
+      broken();
+      throw new HalcyonException(timeout(mayChange));
+    }
+    return item;
+  }
+
+  private void cancelAtDeadline() {
+    timedOut = true;
+    cancel();
+  }
+
+  /// Waits until the stream takes more data; returns false if the deadline came first.
+  boolean awaitCapacity() {
+    try {
+      long left = deadline.leftNanos();
+      if (left <= 0 || !stream.awaitReady(left)) {
+        cancelAtDeadline();
+      }
+      return !timedOut;
+    } catch (InterruptedException e) {
+      broken();
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted within a COPY"), e);
+    }
+  }
+
+  /// Sends a further message of this request.
+  void send(SqlRequest.Builder request) {
+    stream.send(request.setId(id).build());
+  }
+
   private SqlResponse take() {
     SqlStream.Item item;
     try {
-      item = stream.next();
+      item = awaitItem();
     } catch (InterruptedException e) {
       broken();
       Thread.currentThread().interrupt();
@@ -100,19 +196,17 @@ final class SqlAnswer {
     return over;
   }
 
-  long id() {
-    return id;
-  }
-
   /// Makes the request fail, soon, if it is under way.
   void cancel() {
-    stream.send(
+    // If the stream has ended, the next item says how; failing here would hide a possible write.
+    stream.offer(
         SqlRequest.newBuilder().setId(id).setCancel(SqlCancel.newBuilder().setOf(id)).build());
   }
 
   /// Gives up what is not over.
   void abandon() {
     if (!over) {
+      abandoned = true;
       cancel();
       try {
         SqlResponse response = next();

@@ -4,8 +4,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.BlockingDeque;
-import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,47 +24,80 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Statements that fail throw {@link SqlException}; {@link HalcyonException} says that no router
 /// could be reached in time, or that one was lost and may have done what it was told (`Ambiguous`).
-/// What it cannot have done is asked of another. Thread-safe: each call takes a session of its own,
-/// which is kept for the next.
+/// What it cannot have done is asked of another.
+///
+/// Each call borrows a pooled session, which is reset afterwards: a role, settings, temporary
+/// tables, advisory locks and other session state last only for that call. A transaction cannot
+/// span calls either; use [#transact] or [#open].
+///
+/// A timeout that was set on the client is the deadline of each call. The statement is then
+/// canceled, and the call fails with `DeadlineExceeded`, or with `Ambiguous` if it may have
+/// written. The default timeout bounds only connecting and retrying.
+///
+/// Thread-safe.
 public final class SqlClient {
-  private static final int IDLE_MAX = 64;
+  private static final String USE_INSTEAD =
+      "; each call of SqlClient runs in a pooled session, so use transact(...), or open() for a"
+          + " session of your own";
 
   private final Session session;
+
+  /// Bounds connecting and retrying.
   private final Duration timeout;
+
+  /// Bounds statements; not started.
+  private final SqlDeadline limit;
+
   private final SqlOptions options;
-
-  /// Of all views of a client, the last used first.
-  private final BlockingDeque<SqlSession> idle;
-
+  private final SqlPool pool;
   private final AtomicInteger router;
 
-  SqlClient(Session session, Duration timeout) {
-    this(session, timeout, SqlOptions.DEFAULT, new LinkedBlockingDeque<>(IDLE_MAX));
+  /// @param timeoutWasSet whether the application chose the timeout, which then ends statements too
+  SqlClient(Session session, Duration timeout, boolean timeoutWasSet) {
+    this(
+        session,
+        timeout,
+        timeoutWasSet ? SqlDeadline.eachWait(timeout) : SqlDeadline.NONE,
+        SqlOptions.DEFAULT,
+        new SqlPool());
   }
 
   private SqlClient(
-      Session session, Duration timeout, SqlOptions options, BlockingDeque<SqlSession> idle) {
-    this.idle = idle;
+      Session session, Duration timeout, SqlDeadline limit, SqlOptions options, SqlPool pool) {
     this.session = session;
     this.timeout = timeout;
+    this.limit = limit;
     this.options = options;
+    this.pool = pool;
     this.router = new AtomicInteger(session.anyRouter());
   }
 
   /// Returns SQL whose sessions begin with other options.
   public SqlClient with(SqlOptions newOptions) {
-    return new SqlClient(session, timeout, newOptions, idle);
+    return new SqlClient(session, timeout, limit, newOptions, pool);
   }
 
   SqlClient withTimeout(Duration newTimeout) {
-    return new SqlClient(session, newTimeout, options, idle);
+    return new SqlClient(session, newTimeout, SqlDeadline.eachWait(newTimeout), options, pool);
+  }
+
+  /// Returns SQL whose statements may run for any time, as under the default timeout. The client's
+  /// timeout still bounds connecting and retrying.
+  public SqlClient withoutDeadline() {
+    return new SqlClient(session, timeout, SqlDeadline.NONE, options, pool);
   }
 
   /// Opens a session, to be closed by the caller; tries one router after another, within the
   /// client's timeout.
   public SqlSession open() {
-    long until = session.nowNanos() + timeout.toNanos();
+    return open(session.nowNanos() + timeout.toNanos());
+  }
+
+  private SqlSession open(long until) {
     for (int attempt = 0; ; attempt++) {
+      if (session.isClosed()) {
+        throw new HalcyonException(Session.CLOSED);
+      }
       int tried = router.get();
       SqlSession opened = new SqlSession(session.sql().open(tried), options, session::traceparent);
       boolean usable = false;
@@ -78,6 +109,7 @@ public final class SqlClient {
         } finally {
           timer.cancel(false);
         }
+        opened.deadline(limit);
         usable = true;
         return opened;
       } catch (HalcyonException e) {
@@ -105,15 +137,37 @@ public final class SqlClient {
   }
 
   /// Runs a query, and returns all its rows.
+  ///
+  /// @throws SqlException also as [#update] does
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
-    return with(each -> each.query(sql, parameters));
+    return selfContained(sql, each -> each.query(sql, parameters));
   }
 
   /// Runs a text to its end.
   ///
   /// @return how many rows its first statement has changed
+  /// @throws SqlException 25P01 if the text continues or ends a transaction that it did not begin;
+  ///   25001 if it leaves a transaction open, which is rolled back
   public long update(String sql, @Nullable Object... parameters) {
-    return with(each -> each.update(sql, parameters));
+    return selfContained(sql, each -> each.update(sql, parameters));
+  }
+
+  private <T> T selfContained(String sql, Function<SqlSession, T> call) {
+    if (SqlText.needsOpenTransaction(sql)) {
+      throw SqlException.of("25P01", "there is no transaction in progress" + USE_INSTEAD);
+    }
+    return pooled(
+        limit.started(),
+        session.nowNanos() + timeout.toNanos(),
+        each -> {
+          each.resetAfterNext();
+          T result = call.apply(each);
+          if (each.transaction() != SqlSession.Transaction.NONE) {
+            throw SqlException.of(
+                "25001", "the text left a transaction open, which was rolled back" + USE_INSTEAD);
+          }
+          return result;
+        });
   }
 
   /// Runs a transaction: serializable unless it says otherwise.
@@ -121,15 +175,20 @@ public final class SqlClient {
   /// The body is run again when the transaction loses to another or its router is lost before the
   /// commit, with jittered pauses and within the client's timeout; so it must have no effects but
   /// through its session, and must let `SqlException` pass. An exception rolls back, and is thrown.
-  /// A result that is closed before its end is cancelled, which fails the transaction (57014).
+  /// A result that is closed before its end is cancelled, which fails the transaction (57014). A
+  /// body that ends the transaction itself is not run again.
   ///
   /// @return what the body returned in the attempt that took effect
   /// @throws HalcyonException `Ambiguous` if the router was lost while it committed
   public <T> T transact(Function<SqlSession, T> body) {
+    SqlDeadline deadline = limit.started();
     long until = session.nowNanos() + timeout.toNanos();
     for (int attempt = 0; ; attempt++) {
       try {
-        return with(each -> attempt(each, body));
+        return pooled(
+            deadline,
+            deadline.isSet() ? until : session.nowNanos() + timeout.toNanos(),
+            each -> attempt(each, body));
       } catch (SqlException e) {
         if (!e.isRetryable() || !pause(attempt, until)) {
           throw e;
@@ -140,39 +199,48 @@ public final class SqlClient {
 
   private static <T> T attempt(SqlSession each, Function<SqlSession, T> body) {
     each.update("BEGIN");
-    boolean done = false;
+    long commits = each.commits();
     try {
       T result = body.apply(each);
-      each.commit();
-      done = true;
+      each.commitAndReset();
       return result;
-    } finally {
-      if (!done && !each.isClosed() && each.transaction() != SqlSession.Transaction.NONE) {
-        each.update("ROLLBACK");
-      }
+    } catch (SqlException e) {
+      throw e.isRetryable() && each.commits() != commits ? partlyCommitted(e) : e;
+    } catch (HalcyonException e) {
+      throw each.commits() != commits ? partlyCommitted(e) : e;
     }
   }
 
-  /// Does work in a session; again in another, if that one has ended and nothing was done.
-  private <T> T with(Function<SqlSession, T> work) {
-    long until = session.nowNanos() + timeout.toNanos();
+  /// Running the body again would repeat what it has committed.
+  private static HalcyonException partlyCommitted(RuntimeException cause) {
+    return new HalcyonException(
+        new Failure.Ambiguous(
+            "the body of transact ended its transaction itself and then failed, so it is not"
+                + " retried; use open() to control transactions: "
+                + cause.getMessage()),
+        cause);
+  }
+
+  /// Does work in a pooled session; again in another, if that one has ended and nothing was done.
+  ///
+  /// @param until when to stop connecting and retrying
+  private <T> T pooled(SqlDeadline deadline, long until, Function<SqlSession, T> work) {
     for (int attempt = 0; ; attempt++) {
-      SqlSession taken = take();
-      boolean reusable = false;
+      SqlSession taken = pool.take(options, deadline);
+      if (taken == null) {
+        deadline.requireTimeLeft();
+        taken = open(until);
+      }
       try {
-        T result = work.apply(taken);
-        reusable = true;
-        return result;
-      } catch (SqlException e) {
-        reusable = true;
-        throw e;
+        taken.deadline(deadline);
+        return work.apply(taken);
       } catch (HalcyonException e) {
         boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
         if (!undone || !pause(attempt, until)) {
           throw e;
         }
       } finally {
-        putBack(taken, reusable);
+        pool.putBack(taken);
       }
     }
   }
@@ -183,35 +251,8 @@ public final class SqlClient {
     return session.nowNanos() + pause - until < 0 && session.pause(pause);
   }
 
-  private void putBack(SqlSession taken, boolean reusable) {
-    if (!reusable || taken.isClosed() || taken.transaction() != SqlSession.Transaction.NONE) {
-      taken.close();
-      return;
-    }
-    while (!idle.offerFirst(taken)) {
-      SqlSession oldest = idle.pollLast();
-      if (oldest != null) {
-        oldest.close();
-      }
-    }
-  }
-
-  private SqlSession take() {
-    for (SqlSession known : idle) {
-      if (known.options().equals(options) && idle.remove(known) && !known.isClosed()) {
-        if (!known.isReplaceable()) {
-          return known;
-        }
-        known.close();
-      }
-    }
-    return open();
-  }
-
   /// Closes the sessions that nobody uses.
   void close() {
-    for (SqlSession each = idle.pollFirst(); each != null; each = idle.pollFirst()) {
-      each.close();
-    }
+    pool.close();
   }
 }

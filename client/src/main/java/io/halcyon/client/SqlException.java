@@ -15,6 +15,12 @@ public final class SqlException extends RuntimeException {
     this.error = error;
   }
 
+  /// Returns an error that the client has found itself.
+  static SqlException of(String sqlState, String message) {
+    return new SqlException(
+        SqlErrorDetail.newBuilder().setCode(sqlState).setMessage(message).build());
+  }
+
   /// Returns the SQLSTATE, for instance `23505`.
   public String sqlState() {
     return error.getCode();

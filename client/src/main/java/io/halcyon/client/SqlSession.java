@@ -2,7 +2,6 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.SqlStream;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyEnd;
@@ -25,7 +24,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +33,11 @@ import org.jspecify.annotations.Nullable;
 /// A statement that fails throws {@link SqlException}; when the router is lost, {@link
 /// HalcyonException}, and the session is over. A session is for one thread at a time; {@link
 /// #cancel} and {@link #close} are for any.
+///
+/// A timeout that was set on the client is the deadline of each call, as [SqlClient] describes. For
+/// a [SqlResult] it bounds each wait for more rows.
 public final class SqlSession implements AutoCloseable {
   private static final int COPY_BYTES = 64 << 10;
-
-  /// Statements that leave something behind in their session, and some that only look so.
-  private static final Pattern LEAVES_STATE =
-      Pattern.compile(
-          "(^|;|\\*/)\\s*(SET(?!\\s+(LOCAL|TRANSACTION)\\b)|PREPARE|DECLARE|LISTEN)\\b|\\bTEMP(ORARY)?\\b|pg_temp|set_config|advisory_lock",
-          Pattern.CASE_INSENSITIVE);
 
   /// How the session's transaction stands.
   public enum Transaction {
@@ -61,7 +56,12 @@ public final class SqlSession implements AutoCloseable {
   private Consumer<SqlNotice> notices = ignored -> {};
   private volatile @Nullable SqlAnswer current;
   private long lastId;
-  private boolean hasState;
+  private long commits;
+  private SqlDeadline deadline = SqlDeadline.NONE;
+  private boolean resetAfterNext;
+
+  /// Whether the session is known to be in the state in which it was opened.
+  private boolean clean;
 
   /// Why the transaction has failed; null unless it has.
   private @Nullable SqlErrorDetail failure;
@@ -72,10 +72,47 @@ public final class SqlSession implements AutoCloseable {
     this.options = options;
   }
 
-  /// Returns whether a pool should replace it, so that added routers get their share. One that has
-  /// settings, temporary tables or the like stays.
-  boolean isReplaceable() {
-    return stream.hasAged() && !hasState;
+  /// Returns whether its connection takes no new sessions.
+  boolean hasAged() {
+    return stream.hasAged();
+  }
+
+  /// Sets the deadline of the calls from here on.
+  void deadline(SqlDeadline ofCalls) {
+    deadline = ofCalls;
+  }
+
+  /// Has the router reset the session after the next text, which saves a request for that.
+  void resetAfterNext() {
+    resetAfterNext = true;
+  }
+
+  /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
+  /// Routers before 0.3.0 confirm none, and do not tell whether a text has changed the session's
+  /// state.
+  void beginReset() {
+    notices = ignored -> {};
+    deadline = deadline.forCleanup();
+    abandonAnswer();
+    if (transaction != Transaction.NONE) {
+      resetAfterNext();
+      update("ROLLBACK");
+    }
+    if (!clean) {
+      resetAfterNext();
+      ask(request("DISCARD ALL"), false, SqlDeadline.NONE);
+    }
+    resetAfterNext = false;
+  }
+
+  /// Waits for the reset that [#beginReset] has started, if any.
+  void awaitReset(SqlDeadline within) {
+    SqlAnswer reset = current;
+    if (reset != null) {
+      reset.deadline(within);
+      new SqlResult(reset).finish();
+      clean = true;
+    }
   }
 
   SqlOptions options() {
@@ -92,10 +129,12 @@ public final class SqlSession implements AutoCloseable {
                         .setUser(options.user())
                         .setDatabase(options.database())
                         .putAllSettings(options.settings())),
-            false);
+            false,
+            SqlDeadline.NONE);
     if (answer.next() != null) {
       throw new IllegalStateException("the router answers the opening of a session with rows");
     }
+    clean = true;
   }
 
   /// Runs a text. Without parameters it may have several statements (see {@link
@@ -105,30 +144,31 @@ public final class SqlSession implements AutoCloseable {
   /// @param parameters `$1` first: null, numbers, `Boolean`, `String` (of the type that is wanted
   ///   where it stands), `byte[]`, `UUID`, the types of `java.time`, and lists for arrays
   public SqlResult execute(String sql, @Nullable Object... parameters) {
-    return run(sql, false, parameters);
+    return run(sql, false, deadline, parameters);
   }
 
   /// Runs a text; all values come as PostgreSQL writes them.
   public SqlResult executeAsText(String sql, @Nullable Object... parameters) {
-    return run(sql, true, parameters);
+    return run(sql, true, deadline, parameters);
   }
 
-  private SqlResult run(String sql, boolean asText, @Nullable Object... parameters) {
-    SqlExecute.Builder execute = SqlExecute.newBuilder().setSql(sql).setAsText(asText);
+  private SqlResult run(
+      String sql, boolean asText, SqlDeadline within, @Nullable Object[] parameters) {
+    SqlRequest.Builder request = request(sql);
+    SqlExecute.Builder execute = request.getExecuteBuilder().setAsText(asText);
     for (Object parameter : parameters) {
       execute.addParameters(SqlParameters.of(parameter));
     }
     abandonAnswer();
-    hasState = hasState || LEAVES_STATE.matcher(sql).find();
     boolean mayChange = mayChange(sql);
     // Only the router knows what the functions of a query do.
     execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);
-    return new SqlResult(ask(SqlRequest.newBuilder().setExecute(execute), mayChange));
+    return new SqlResult(ask(request, mayChange, within));
   }
 
   /// Runs a query, and returns all its rows.
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
-    try (SqlResult result = execute(sql, parameters)) {
+    try (SqlResult result = run(sql, false, deadline.started(), parameters)) {
       List<SqlRow> rows = result.toList();
       result.finish();
       return rows;
@@ -139,7 +179,7 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return how many rows its first statement has changed
   public long update(String sql, @Nullable Object... parameters) {
-    try (SqlResult result = execute(sql, parameters)) {
+    try (SqlResult result = run(sql, false, deadline.started(), parameters)) {
       long count = result.rowCount();
       result.finish();
       return count;
@@ -149,7 +189,10 @@ public final class SqlSession implements AutoCloseable {
   /// Returns what a statement takes and returns, without running it.
   public SqlStatementInfo describe(String sql) {
     SqlAnswer answer =
-        ask(SqlRequest.newBuilder().setDescribe(SqlDescribe.newBuilder().setSql(sql)), false);
+        ask(
+            SqlRequest.newBuilder().setDescribe(SqlDescribe.newBuilder().setSql(sql)),
+            false,
+            deadline.started());
     SqlDescription description = SqlDescription.getDefaultInstance();
     for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
       description = each.getDescription();
@@ -163,7 +206,7 @@ public final class SqlSession implements AutoCloseable {
   /// @return how many rows were copied
   /// @throws IOException if the data cannot be read: then nothing was copied
   public long copyIn(String sql, InputStream data) throws IOException {
-    SqlAnswer answer = ask(request(sql), true);
+    SqlAnswer answer = ask(request(sql), true, deadline.started());
     String tag = "";
     for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
       switch (each.getKindCase()) {
@@ -181,30 +224,19 @@ public final class SqlSession implements AutoCloseable {
     try {
       for (int read = data.read(buffer); read >= 0; read = data.read(buffer)) {
         // A failure that has come ends the copy early.
-        if (stream.hasNext() || stream.hasEnded()) {
+        if (stream.hasNext() || stream.hasEnded() || !answer.awaitCapacity()) {
           return;
         }
         ByteString bytes = ByteString.copyFrom(buffer, 0, read);
-        send(answer, SqlRequest.newBuilder().setCopyData(SqlCopyData.newBuilder().setData(bytes)));
+        answer.send(SqlRequest.newBuilder().setCopyData(SqlCopyData.newBuilder().setData(bytes)));
       }
       whole = true;
     } finally {
       if (!stream.hasEnded()) {
         String failure = whole ? "" : "the client has given up";
-        send(
-            answer,
+        answer.send(
             SqlRequest.newBuilder().setCopyEnd(SqlCopyEnd.newBuilder().setFailure(failure)));
       }
-    }
-  }
-
-  private void send(SqlAnswer answer, SqlRequest.Builder request) {
-    try {
-      stream.sendWhenReady(request.setId(answer.id()).build());
-    } catch (InterruptedException e) {
-      close();
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted within a COPY"), e);
     }
   }
 
@@ -214,7 +246,7 @@ public final class SqlSession implements AutoCloseable {
   /// @return how many rows were copied
   /// @throws IOException if the data cannot be written
   public long copyOut(String sql, OutputStream sink) throws IOException {
-    SqlAnswer answer = ask(request(sql), true);
+    SqlAnswer answer = ask(request(sql), true, deadline.started());
     String tag = "";
     try {
       for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
@@ -230,8 +262,11 @@ public final class SqlSession implements AutoCloseable {
     return count(tag);
   }
 
-  private static SqlRequest.Builder request(String sql) {
-    return SqlRequest.newBuilder().setExecute(SqlExecute.newBuilder().setSql(sql));
+  private SqlRequest.Builder request(String sql) {
+    SqlRequest.Builder request = SqlRequest.newBuilder();
+    request.getExecuteBuilder().setSql(sql).setResetSession(resetAfterNext);
+    resetAfterNext = false;
+    return request;
   }
 
   private static IllegalStateException notACopy(SqlAnswer answer) {
@@ -277,11 +312,12 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Commits; throws what the transaction has failed with, where `COMMIT` would just roll back.
-  void commit() {
+  void commitAndReset() {
     abandonAnswer();
     if (failure != null) {
       throw new SqlException(failure);
     }
+    resetAfterNext();
     update("COMMIT");
   }
 
@@ -292,9 +328,12 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange) {
+  private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange, SqlDeadline within) {
     abandonAnswer();
-    SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, mayChange);
+    within.requireTimeLeft();
+    String sql = request.getExecute().getSql();
+    SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, sql, mayChange, within);
+    clean = false;
     stream.send(request.setId(lastId).setTraceparent(traceparent.get()).build());
     current = answer;
     return answer;
@@ -316,6 +355,18 @@ public final class SqlSession implements AutoCloseable {
     return !asks || Stream.of(";", "INTO", "PG_NOTIFY").anyMatch(text::contains);
   }
 
+  /// Returns a count that grows with each `COMMIT`, and each text that succeeds and leaves no
+  /// transaction open.
+  long commits() {
+    return commits;
+  }
+
+  void completed(String tag) {
+    if (tag.equals("COMMIT")) {
+      commits++;
+    }
+  }
+
   void set(SqlSetting setting) {
     settings.put(setting.getName(), setting.getValue());
   }
@@ -329,12 +380,16 @@ public final class SqlSession implements AutoCloseable {
   /// A request is answered.
   void ended(SqlEnd end) {
     current = null;
+    clean = end.getSessionReset();
     transaction =
         switch (end.getTransaction()) {
           case TRANSACTION_UNSPECIFIED, UNRECOGNIZED -> Transaction.NONE;
           case OPEN -> Transaction.OPEN;
           case FAILED -> Transaction.FAILED;
         };
+    if (transaction == Transaction.NONE && !end.hasError()) {
+      commits++;
+    }
     failure =
         transaction == Transaction.FAILED
             ? Objects.requireNonNullElse(failure, end.getError())

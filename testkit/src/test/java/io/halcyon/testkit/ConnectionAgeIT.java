@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import io.halcyon.client.Transaction;
 import io.halcyon.client.TransactionOptions;
@@ -101,8 +102,8 @@ class ConnectionAgeIT {
         assertThat(watch.next()).isPresent();
         slow.put("slow", "1");
         session.update("SET application_name = 'kept'");
-        SqlClient pooled = client.sql();
-        pooled.update("SET application_name = 'pooled'");
+        SqlClient pooled = client.sql().with(SqlOptions.DEFAULT.with("application_name", "pooled"));
+        assertThat(pooled.query("SELECT 1")).hasSize(1);
         int before = balancer.accepted.get();
         Eventually.holds(
             "connections are replaced",

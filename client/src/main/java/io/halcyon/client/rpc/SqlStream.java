@@ -5,17 +5,19 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session of SQL as a blocking source of messages. Its queue is bounded by flow control:
 /// another message is asked for when one is taken, so that a slow reader slows the query down.
 ///
-/// {@link #next} and {@link #sendWhenReady} are for one thread; the others for any.
+/// {@link #next} and {@link #awaitReady} are for one thread; the others for any.
 public final class SqlStream implements AutoCloseable {
   private static final int WINDOW = 8;
 
@@ -60,13 +62,29 @@ public final class SqlStream implements AutoCloseable {
     }
   }
 
-  /// Sends a request when the transport has room for it.
-  public void sendWhenReady(SqlRequest request) throws InterruptedException {
+  /// Sends a request unless the stream has ended.
+  public void offer(SqlRequest request) {
+    synchronized (lock) {
+      if (ended == null && call != null) {
+        call.onNext(request);
+      }
+    }
+  }
+
+  /// Waits until the transport has room for a request, or the stream has ended.
+  ///
+  /// @return false if neither happened in time
+  public boolean awaitReady(long timeoutNanos) throws InterruptedException {
+    long began = SystemClock.INSTANCE.monotonicNanos();
     synchronized (lock) {
       while (ended == null && call != null && !call.isReady()) {
-        lock.wait();
+        long left = timeoutNanos - (SystemClock.INSTANCE.monotonicNanos() - began);
+        if (left <= 0) {
+          return false;
+        }
+        TimeUnit.NANOSECONDS.timedWait(lock, left);
       }
-      send(request);
+      return true;
     }
   }
 
@@ -78,15 +96,21 @@ public final class SqlStream implements AutoCloseable {
   }
 
   /// Waits for the next item; after the end always the end.
-  public Item next() throws InterruptedException {
-    Item item = items.take();
+  ///
+  /// @param timeoutNanos `Long.MAX_VALUE` for none
+  /// @return null if none came in time
+  public @Nullable Item next(long timeoutNanos) throws InterruptedException {
+    Item item =
+        timeoutNanos == Long.MAX_VALUE
+            ? items.take()
+            : items.poll(timeoutNanos, TimeUnit.NANOSECONDS);
     if (item instanceof Item.Message) {
       synchronized (lock) {
         if (call != null) {
           call.request(1);
         }
       }
-    } else {
+    } else if (item != null) {
       items.add(item);
     }
     return item;

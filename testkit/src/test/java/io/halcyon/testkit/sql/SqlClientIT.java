@@ -39,6 +39,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -446,5 +448,142 @@ class SqlClientIT {
             sql.update(
                 "MERGE INTO bills USING generate_series(3, 4) g ON id = g WHEN NOT MATCHED THEN INSERT VALUES (g)"))
         .hasMessageContaining("0A000");
+  }
+
+  private static void failsWith(String sqlState, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            SqlException.class, e -> assertThat(e.sqlState()).as(e.text()).isEqualTo(sqlState));
+  }
+
+  private static Failure failureOf(ThrowingCallable call) {
+    return catchThrowableOfType(HalcyonException.class, call).failure();
+  }
+
+  private static @Nullable String value(SqlClient client, String query) {
+    return client.query(query).getFirst().getString(0);
+  }
+
+  @Test
+  void theNextCallerOfAPooledSessionFindsItAsItWasOpened() {
+    sql.update(
+        """
+        CREATE ROLE borrower; CREATE SEQUENCE tickets;
+        CREATE FUNCTION enter() RETURNS text STABLE LANGUAGE sql
+          AS $$ SELECT set_config('app.tenant', 'a', false) || set_config('role', 'borrower', false) $$
+        """);
+    SqlClient pooled = sql.with(SqlOptions.DEFAULT.with("app.region", "eu"));
+    String state =
+        """
+        SELECT row(pg_backend_pid(), current_user, session_user,
+          current_setting('app.tenant', true), current_setting('app.region'),
+          current_setting('search_path'), current_setting('default_transaction_read_only'),
+          to_regclass('scratch'), (SELECT count(*) FROM pg_prepared_statements),
+          (SELECT count(*) FROM pg_cursors),
+          (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'))::text
+        """;
+    String opened = value(pooled, state);
+
+    for (String change :
+        List.of(
+            "SET ROLE borrower",
+            "SET SESSION AUTHORIZATION borrower",
+            "SET app.tenant = 'a'; SET app.region = 'us'; SET search_path = nowhere",
+            "SET LOCAL app.tenant = 'a'",
+            "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",
+            "SELECT enter()",
+            "CREATE TEMP TABLE scratch AS SELECT 1 AS n",
+            "PREPARE p AS SELECT 1",
+            "DECLARE c CURSOR WITH HOLD FOR SELECT 1",
+            "SELECT pg_advisory_lock(1), pg_advisory_lock_shared(2)",
+            "SELECT nextval('tickets')")) {
+      pooled.update(change);
+      assertThat(value(pooled, state)).as(change).isEqualTo(opened);
+      pooled.transact(session -> session.update(change));
+      assertThat(value(pooled, state)).as(change).isEqualTo(opened);
+      failsWith("22012", () -> pooled.update("BEGIN; " + change + "; COMMIT; SELECT 1 / 0"));
+      assertThat(value(pooled, state)).as(change).isEqualTo(opened);
+      failsWith("22012", () -> pooled.transact(each -> each.update(change + "; SELECT 1 / 0")));
+      assertThat(value(pooled, state)).as(change).isEqualTo(opened);
+    }
+    failsWith("55000", () -> pooled.query("SELECT lastval()"));
+    failsWith("55000", () -> pooled.query("SELECT currval('tickets')"));
+  }
+
+  @Test
+  void aCachedPlanDoesNotOutliveTheTemporaryTableOrRoleItWasMadeFor() {
+    sql.update(
+        "CREATE ROLE outsider; CREATE TABLE shadowed (n int); INSERT INTO shadowed VALUES (1)");
+    String query = "SELECT n FROM shadowed WHERE n > $1";
+    int temporary =
+        sql.transact(session -> {
+          session.update("CREATE TEMP TABLE shadowed AS SELECT 2 AS n");
+          return session.query(query, 0).getFirst().getInt(0);
+        });
+    assertThat(temporary).isEqualTo(2);
+    assertThat(sql.query(query, 0).getFirst().getInt(0)).isEqualTo(1);
+    failsWith(
+        "42501",
+        () ->
+            sql.transact(
+                session -> session.update("SET ROLE outsider") + session.update(query, 0)));
+    assertThat(sql.query(query, 0)).hasSize(1);
+  }
+
+  @Test
+  void aTransactionCannotSpanPooledCalls() {
+    sql.update("CREATE TABLE spanned (id int PRIMARY KEY)");
+    for (String open :
+        List.of(
+            "BEGIN",
+            "start transaction read only",
+            "/* c */ BEGIN; INSERT INTO spanned VALUES (1)",
+            "INSERT INTO spanned VALUES (1); BEGIN",
+            "BEGIN; COMMIT AND CHAIN; INSERT INTO spanned VALUES (1)")) {
+      assertThatThrownBy(() -> sql.update(open))
+          .hasMessageContainingAll("25001", "transact(", "open()");
+    }
+    assertThatThrownBy(() -> sql.query("COMMIT; INSERT INTO spanned VALUES (1)"))
+        .hasMessageContainingAll("25P01", "transact(", "open()");
+    failsWith("23505", () -> sql.update("BEGIN; INSERT INTO spanned VALUES (1), (1); COMMIT"));
+
+    sql.update("BEGIN; INSERT INTO spanned VALUES (2); COMMIT");
+    sql.update("BEGIN; INSERT INTO spanned VALUES (3); ROLLBACK");
+    sql.update("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; INSERT INTO spanned VALUES (1)");
+    assertThat(value(sql, "SELECT array_agg(id ORDER BY id) FROM spanned")).isEqualTo("{1,2}");
+  }
+
+  @Test
+  void aBodyThatHasCommittedIsNotRunAgain() {
+    sql.update("CREATE TABLE early (n int)");
+    String loses = "DO $$ BEGIN RAISE serialization_failure; END $$";
+    assertThat(
+            failureOf(() ->
+                sql.transact(session ->
+                    session.update("INSERT INTO early VALUES (1); COMMIT")
+                        + session.update(loses))))
+        .isInstanceOf(Failure.Ambiguous.class);
+    assertThat(sql.query("TABLE early")).hasSize(1);
+  }
+
+  @Test
+  void aTimeoutThatWasSetCancelsTheStatement() {
+    sql.update("CREATE TABLE late (id int PRIMARY KEY)");
+    SqlClient hasty = cluster.client().withTimeout(Duration.ofMillis(300)).sql();
+    String sleep = "SELECT pg_sleep(1000)";
+
+    assertThat(failureOf(() -> hasty.query(sleep))).isInstanceOf(Failure.DeadlineExceeded.class);
+    assertThat(failureOf(() -> hasty.update("INSERT INTO late VALUES (1); " + sleep)))
+        .isInstanceOfAny(Failure.DeadlineExceeded.class, Failure.Ambiguous.class);
+    assertThat(
+            failureOf(() ->
+                hasty.transact(
+                    each -> each.update("INSERT INTO late VALUES (2)") + each.update(sleep))))
+        .isInstanceOf(Failure.DeadlineExceeded.class);
+
+    assertThat(sql.query("TABLE late")).isEmpty();
+    String running = "SELECT FROM pg_stat_activity WHERE state = 'active' AND query LIKE $1";
+    assertThat(sql.query(running, "%" + sleep)).isEmpty();
+    assertThat(hasty.withoutDeadline().query("SELECT pg_sleep(0.4)")).hasSize(1);
   }
 }

@@ -84,7 +84,7 @@ public final class ClientDatabase implements Database {
     schemas.add(schema);
     HalcyonClient client = connections.get(number % connections.size());
     return new SqlPairs(
-        client.sql().with(options),
+        client.sql().withoutDeadline().with(options),
         schema,
         lookup,
         under -> FeedFollower.ofRows(client, name, under));
@@ -109,8 +109,8 @@ public final class ClientDatabase implements Database {
   /// @return how many keys there were
   public long erase() {
     HalcyonClient client = connections.getFirst();
-    schemas.forEach(
-        schema -> schema.removal().forEach(statement -> client.sql().update(statement)));
+    schemas.forEach(schema ->
+        schema.removal().forEach(statement -> client.sql().withoutDeadline().update(statement)));
     long erased = 0;
     List<Write> batch = new ArrayList<>();
     for (Entry entry : client.scan(Scan.prefix(prefix).keysOnly())) {

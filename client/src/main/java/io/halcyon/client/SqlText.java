@@ -1,0 +1,91 @@
+package io.halcyon.client;
+
+import java.util.Locale;
+import java.util.Set;
+
+/// What the client can tell about a SQL text from its first keywords, without parsing it.
+final class SqlText {
+  private static final Set<String> CONTINUE_A_TRANSACTION =
+      Set.of("COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE");
+  private static final Set<String> SCOPES = Set.of("LOCAL", "SESSION");
+
+  private final String sql;
+  private int at;
+
+  private SqlText(String sql) {
+    this.sql = sql;
+    skipEmptyStatements();
+  }
+
+  /// Returns whether the text has a meaning only in a transaction that an earlier text began.
+  static boolean needsOpenTransaction(String sql) {
+    SqlText text = new SqlText(sql);
+    String first = text.nextWord();
+    if (!first.equals("SET")) {
+      return CONTINUE_A_TRANSACTION.contains(first);
+    }
+    String second = text.nextWord();
+    String subject = SCOPES.contains(second) ? text.nextWord() : second;
+    // These hold for the statements that follow in the same text, if there are any.
+    return (subject.equals("TRANSACTION") || subject.equals("CONSTRAINTS"))
+        && text.isLastStatement();
+  }
+
+  /// Returns whether the text is a `CALL` or `DO`, which can commit and then continue.
+  static boolean isProcedural(String sql) {
+    String first = new SqlText(sql).nextWord();
+    return first.equals("CALL") || first.equals("DO");
+  }
+
+  private String nextWord() {
+    skipWhitespaceAndComments();
+    int start = at;
+    while (at < sql.length() && isWordPart(sql.charAt(at))) {
+      at++;
+    }
+    return sql.substring(start, at).toUpperCase(Locale.ROOT);
+  }
+
+  private static boolean isWordPart(char c) {
+    return Character.isLetterOrDigit(c) || c == '_' || c == '$' || c == '.';
+  }
+
+  private boolean isLastStatement() {
+    skipWhitespaceAndComments();
+    while (at < sql.length() && sql.charAt(at) != ';') {
+      at++;
+      skipWhitespaceAndComments();
+    }
+    skipEmptyStatements();
+    return at >= sql.length();
+  }
+
+  private void skipEmptyStatements() {
+    skipWhitespaceAndComments();
+    while (sql.startsWith(";", at)) {
+      at++;
+      skipWhitespaceAndComments();
+    }
+  }
+
+  private void skipWhitespaceAndComments() {
+    int depth = 0;
+    while (at < sql.length()) {
+      if (sql.startsWith("/*", at)) {
+        depth++;
+        at += 2;
+      } else if (depth > 0 && sql.startsWith("*/", at)) {
+        depth--;
+        at += 2;
+      } else if (depth > 0 || Character.isWhitespace(sql.charAt(at))) {
+        at++;
+      } else if (sql.startsWith("--", at)) {
+        while (at < sql.length() && sql.charAt(at) != '\n' && sql.charAt(at) != '\r') {
+          at++;
+        }
+      } else {
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.halcyon.client;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.halcyon.proto.v1.SqlDone;
+import io.halcyon.proto.v1.SqlEnd;
+import io.halcyon.proto.v1.SqlErrorDetail;
+import io.halcyon.proto.v1.SqlGrpc;
+import io.halcyon.proto.v1.SqlRequest;
+import io.halcyon.proto.v1.SqlResponse;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// A SQL service that records its requests. A text with "slow" runs until it is canceled, and one
+/// with "silent" is never answered.
+final class FakeSql extends SqlGrpc.SqlImplBase {
+  /// The texts, and the kinds of other requests.
+  final List<String> received = new CopyOnWriteArrayList<>();
+
+  /// False for a router before 0.3.0.
+  volatile boolean resets = true;
+
+  volatile String failing = "";
+
+  @Override
+  public StreamObserver<SqlRequest> session(StreamObserver<SqlResponse> responses) {
+    ((ServerCallStreamObserver<SqlResponse>) responses).setOnCancelHandler(() -> {});
+    return new StreamObserver<>() {
+      private SqlRequest running = SqlRequest.getDefaultInstance();
+      private boolean inTransaction;
+
+      @Override
+      public void onNext(SqlRequest request) {
+        String sql = request.getExecute().getSql();
+        received.add(request.hasExecute() ? sql : request.getKindCase().name());
+        if (request.hasCancel()) {
+          if (running.getExecute().getSql().contains("slow")) {
+            end("57014");
+          }
+          return;
+        }
+        running = request;
+        inTransaction = sql.equals("BEGIN") || (inTransaction && !sql.matches("COMMIT|ROLLBACK"));
+        if (sql.contains("COMMIT")) {
+          send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("COMMIT")));
+        }
+        if (!sql.contains("slow") && !sql.contains("silent")) {
+          end(request.hasExecute() && sql.equals(failing) ? "57014" : "");
+        }
+      }
+
+      private void end(String sqlState) {
+        SqlEnd.Builder end = SqlEnd.newBuilder();
+        if (inTransaction) {
+          end.setTransaction(SqlEnd.Transaction.OPEN);
+        } else {
+          end.setSessionReset(resets && running.getExecute().getResetSession());
+        }
+        if (!sqlState.isEmpty()) {
+          end.setError(SqlErrorDetail.newBuilder().setCode(sqlState));
+        }
+        send(SqlResponse.newBuilder().setEnd(end));
+      }
+
+      private void send(SqlResponse.Builder response) {
+        responses.onNext(response.setId(running.getId()).build());
+      }
+
+      @Override
+      public void onError(Throwable thrown) {}
+
+      @Override
+      public void onCompleted() {
+        responses.onCompleted();
+      }
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package io.halcyon.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SqlTextTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "COMMIT",
+        "end work;",
+        " ;; Abort",
+        "ROLLBACK TO s",
+        "-- why\ncommit and chain",
+        "/* a /* nested */ comment */ROLLBACK",
+        "SAVEPOINT s",
+        "RELEASE s",
+        "COMMIT PREPARED 'x'",
+        "SET TRANSACTION READ ONLY; -- nothing follows; at all",
+        "SET LOCAL TRANSACTION ISOLATION LEVEL READ COMMITTED",
+        "SET CONSTRAINTS ALL DEFERRED"
+      })
+  void textsThatContinueATransactionAreRecognized(String sql) {
+    assertThat(SqlText.needsOpenTransaction(sql)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "/* COMMIT",
+        "-- COMMIT\nSELECT 1",
+        "SELECT 'COMMIT'",
+        "BEGIN; COMMIT",
+        "DO $$ BEGIN COMMIT; END $$",
+        "SET transaction_isolation = 'serializable'",
+        "SET transaction.id = 1",
+        "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",
+        "SET TRANSACTION READ ONLY; SELECT 1"
+      })
+  void otherTextsAreNot(String sql) {
+    assertThat(SqlText.needsOpenTransaction(sql)).isFalse();
+  }
+}
