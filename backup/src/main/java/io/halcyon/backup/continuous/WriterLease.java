@@ -5,8 +5,11 @@ import io.halcyon.backup.store.Store;
 import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -19,6 +22,11 @@ import org.slf4j.LoggerFactory;
 /// sees the other. It rewrites its file every few seconds; a file that stays unchanged for the
 /// timeout is that of a dead writer. This needs neither conditional writes nor synchronized clocks.
 ///
+/// A versioned bucket keeps every rewrite, so the holder moves to a new file at intervals. A
+/// contender watches only the files of its first listing, and takes one that disappears for
+/// released. The holder therefore goes on renewing its previous file until a listing shows no
+/// contender: any later one lists the new file.
+///
 /// Thread-safe.
 final class WriterLease implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WriterLease.class);
@@ -26,17 +34,22 @@ final class WriterLease implements AutoCloseable {
   private static final int RENEWALS_PER_TIMEOUT = 5;
   private static final int POLLS_PER_TIMEOUT = 20;
 
+  /// A file is renewed at most twice as often. MinIO warns of objects with 100 versions.
+  static final int RENEWALS_PER_FILE = 8 * RENEWALS_PER_TIMEOUT;
+
   /// A renewal changes the file's size, which one request tells on every kind of store.
   private static final int SIZES = 64;
 
   private final Archive archive;
   private final Store writers;
   private final Duration timeout;
-  private final String name = "%016x".formatted(Randomness.identity());
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// Guarded by this object's lock.
-  private long writes;
+  // Guarded by this object's lock.
+  private final Deque<String> files = new ArrayDeque<>(); // one or two, the newest last
+  private long renewals;
+  private int renewalsOfNewest;
+  private boolean acquired;
 
   WriterLease(Archive archive, Duration timeout) {
     this.archive = archive;
@@ -67,12 +80,15 @@ final class WriterLease implements AutoCloseable {
     for (String dead : others.keySet()) {
       writers.remove(dead);
     }
+    synchronized (this) {
+      acquired = true;
+    }
   }
 
-  private Map<String, Long> others() throws IOException {
+  private synchronized Map<String, Long> others() throws IOException {
     Map<String, Long> sizes = new HashMap<>();
     for (String file : writers.files()) {
-      long size = NAME.matcher(file).matches() && !file.equals(name) ? writers.size(file) : -1;
+      long size = NAME.matcher(file).matches() && !files.contains(file) ? writers.size(file) : -1;
       if (size >= 0) {
         sizes.put(file, size);
       }
@@ -96,16 +112,56 @@ final class WriterLease implements AutoCloseable {
     }
   }
 
+  /// Does nothing once another writer has taken this one for dead.
   synchronized void renew() throws IOException {
-    if (closed.getCount() > 0 && (writes == 0 || writers.size(name) >= 0)) {
-      writes++;
-      writers.write(name, new byte[1 + (int) (writes % SIZES)]);
+    if (closed.getCount() == 0 || !isHeld()) {
+      return;
+    }
+    renewals++;
+    renewalsOfNewest++;
+    for (String file : files) {
+      write(file);
+    }
+    boolean due = acquired && renewalsOfNewest >= RENEWALS_PER_FILE;
+    if (files.size() > 1) {
+      dropPreviousFile(due);
+    }
+    if (files.isEmpty() || due) {
+      String file = "%016x".formatted(Randomness.identity());
+      write(file);
+      files.addLast(file);
+      renewalsOfNewest = 0;
     }
   }
 
+  private void write(String file) throws IOException {
+    writers.write(file, new byte[1 + (int) (renewals % SIZES)]);
+  }
+
+  /// @param overdue whether to evict contenders, which have had several timeouts to give up. One
+  ///   that is only paused finds its file gone before it writes anything
+  private void dropPreviousFile(boolean overdue) throws IOException {
+    Set<String> contenders = others().keySet();
+    if (contenders.isEmpty() || overdue) {
+      for (String contender : contenders) {
+        writers.remove(contender);
+      }
+      writers.remove(files.removeFirst());
+    }
+  }
+
+  private boolean isHeld() throws IOException {
+    for (String file : files) {
+      if (writers.size(file) < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// @throws BackupException if another writer has taken this one for dead
-  void requireHeld() throws IOException {
-    if (writers.size(name) < 0) {
+  synchronized void requireHeld() throws IOException {
+    if (files.isEmpty() || !isHeld()) {
       throw new BackupException(
           "another process has taken over " + archive.name() + ", or its files were deleted");
     }
@@ -113,10 +169,9 @@ final class WriterLease implements AutoCloseable {
 
   @Override
   public synchronized void close() throws IOException {
-    boolean held = closed.getCount() > 0 && writes > 0;
     closed.countDown();
-    if (held) {
-      writers.remove(name);
+    while (!files.isEmpty()) {
+      writers.remove(files.removeFirst());
     }
   }
 }
