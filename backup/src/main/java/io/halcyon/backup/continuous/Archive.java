@@ -130,10 +130,10 @@ public record Archive(BackupDirectory place) {
     }
   }
 
-  /// Deletes what no moment from `limit` on needs.
+  /// Deletes what no moment from `limit` on needs. A damaged full backup replaces no older one.
   void expire(long limit) throws IOException {
     long needed =
-        timeline().fulls().stream()
+        timeline().withoutDamage().fulls().stream()
             .mapToLong(Timeline.Full::timestamp)
             .filter(each -> each <= limit)
             .max()

@@ -4,17 +4,20 @@ import io.halcyon.backup.BackupException;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.store.Store;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Lists;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// The moments that an {@link Archive} could restore when it was listed. All are packed timestamps.
 ///
 /// @param fulls oldest first
 /// @param segments ordered by their beginnings; they may overlap
-/// @param unreadable what is wrong with each full backup that is left out
+/// @param unreadable what is wrong with each full backup or segment that is left out
 public record Timeline(
     Archive archive, List<Full> fulls, List<Segment> segments, List<String> unreadable) {
   public record Full(BackupDirectory directory, Manifest manifest) {
@@ -40,6 +43,31 @@ public record Timeline(
   /// Returns a timestamp in ISO 8601.
   public static String time(long timestamp) {
     return Instant.ofEpochMilli(HlcTimestamp.millisOf(timestamp)).toString();
+  }
+
+  /// Leaves out the damage that listings show: full backups with a file that is missing or has
+  /// another size, and empty segments. Reads no file.
+  public Timeline withoutDamage() throws IOException {
+    List<String> problems = new ArrayList<>(unreadable);
+    List<Full> intactFulls = new ArrayList<>();
+    for (Full full : fulls) {
+      List<String> damage = full.directory().damage(full.manifest());
+      if (damage.isEmpty()) {
+        intactFulls.add(full);
+      }
+      problems.addAll(damage);
+    }
+    Store log = archive.log().store();
+    Map<String, Long> sizes = log.sizes();
+    List<Segment> intactSegments = new ArrayList<>();
+    for (Segment segment : segments) {
+      if (sizes.getOrDefault(segment.file(), 0L) > 0) {
+        intactSegments.add(segment);
+      } else if (sizes.containsKey(segment.file())) {
+        problems.add(log.show(segment.file()) + " is damaged: it is empty");
+      }
+    }
+    return new Timeline(archive, intactFulls, intactSegments, problems);
   }
 
   /// Returns the segments that lead from one moment towards another, as far as there is no gap.
@@ -81,11 +109,14 @@ public record Timeline(
   /// @throws BackupException if no full backup has finished
   public void requireFull() {
     if (fulls.isEmpty()) {
-      throw new BackupException(archive.name() + " has no finished full backup yet");
+      throw new BackupException(
+          unreadable.isEmpty()
+              ? archive.name() + " has no finished full backup yet"
+              : archive.name() + " has no intact full backup: " + String.join("; ", unreadable));
     }
   }
 
-  /// Returns a sentence for each gap and each unreadable full backup.
+  /// Returns a sentence for each gap and each file that is left out.
   public List<String> problems() {
     List<String> problems = new ArrayList<>(unreadable);
     List<Window> windows = windows();
@@ -100,12 +131,17 @@ public record Timeline(
     return problems;
   }
 
+  /// Returns whether a moment is in a window.
+  public boolean restores(long at) {
+    return Lists.any(windows(), window -> window.from() <= at && at <= window.to());
+  }
+
   /// Returns the full backup that the restore of a moment starts from.
   ///
   /// @throws BackupException if the moment cannot be restored
   public Full baseOf(long at) {
     List<Window> windows = windows();
-    if (windows.stream().noneMatch(window -> window.from() <= at && at <= window.to())) {
+    if (!restores(at)) {
       String where =
           at > latest()
               ? "after the end"

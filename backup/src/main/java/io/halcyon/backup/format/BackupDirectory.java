@@ -11,7 +11,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +101,10 @@ public final class BackupDirectory {
       store.delete(MANIFEST);
       return;
     }
-    store.remove(MANIFEST);
+    // In a versioned bucket, deleting an object that is not there adds a delete marker.
+    if (isBackup()) {
+      store.remove(MANIFEST);
+    }
     for (String file : store.files()) {
       if (BACKUP_FILE.matcher(file).matches()) {
         store.remove(file);
@@ -130,14 +136,30 @@ public final class BackupDirectory {
   InputStream read(DataFile file) throws IOException {
     String name = DATA + "/" + file.name();
     long size = store.size(name);
-    if (size < 0) {
-      throw new BackupException(show(file) + " is missing");
-    }
     if (size != file.bytes()) {
-      throw new BackupException(
-          "%s is damaged: it has %d bytes instead of %d".formatted(show(file), size, file.bytes()));
+      throw new BackupException(wrongSize(file, size));
     }
     return store.read(name, size);
+  }
+
+  /// Returns a sentence for each file of a manifest that is missing or has another size. Reads no
+  /// file.
+  public List<String> damage(Manifest manifest) throws IOException {
+    Map<String, Long> sizes = store.at(DATA).sizes();
+    List<String> damage = new ArrayList<>();
+    for (DataFile file : manifest.files()) {
+      long size = sizes.getOrDefault(file.name(), -1L);
+      if (size != file.bytes()) {
+        damage.add(wrongSize(file, size));
+      }
+    }
+    return damage;
+  }
+
+  private String wrongSize(DataFile file, long size) {
+    return size < 0
+        ? show(file) + " is missing"
+        : "%s is damaged: it has %d bytes instead of %d".formatted(show(file), size, file.bytes());
   }
 
   /// Returns how a file is named in messages.

@@ -32,8 +32,11 @@ public final class RestorePoint {
   public static RestorePoint of(BackupDirectory from, long at) throws IOException {
     Archive archive = new Archive(from);
     if (archive.exists()) {
-      Timeline timeline = archive.timeline();
-      long moment = at == 0 ? timeline.latest() : at;
+      Timeline listed = archive.timeline();
+      long moment = at == 0 ? listed.latest() : at;
+      // A damaged full backup is the last resort: it may still have the tables that are wanted.
+      Timeline checked = listed.withoutDamage();
+      Timeline timeline = checked.restores(moment) ? checked : listed;
       Timeline.Full base = timeline.baseOf(moment);
       return of(archive, base, timeline.between(base.timestamp(), moment), moment);
     }

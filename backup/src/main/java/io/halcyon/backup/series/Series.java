@@ -6,6 +6,7 @@ import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.store.Store;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ public final class Series {
     }
   }
 
-  /// A finished backup whose manifest is damaged, or encrypted with another key.
+  /// A finished backup whose manifest is damaged or encrypted with another key, or a folder that
+  /// may not be read.
   ///
   /// @param latest upper bound of its timestamp
   private record Unreadable(String problem, Instant latest) {
@@ -74,17 +76,20 @@ public final class Series {
     Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Store store : place.store().below()) {
       BackupDirectory folder = place.at(store.place());
-      if (!folder.isBackup()) {
-        found.unfinished().add(folder);
-        continue;
-      }
       try {
+        if (!folder.isBackup()) {
+          found.unfinished().add(folder);
+          continue;
+        }
         Manifest manifest = folder.manifest();
         found
             .members()
             .add(new Member(folder, manifest, SeriesFolders.isRotated(folder, manifest)));
       } catch (BackupException e) {
         found.unreadable().add(new Unreadable(String.valueOf(e.getMessage()), latestTime(folder)));
+      } catch (AccessDeniedException e) {
+        // Another user's folder does not stop the backups, but what it holds may need any base.
+        found.unreadable().add(new Unreadable(e.getFile() + ": permission denied", Instant.MAX));
       }
     }
     found.members().sort(Comparator.comparingLong(member -> member.manifest().timestamp()));

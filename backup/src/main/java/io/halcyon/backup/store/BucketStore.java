@@ -7,6 +7,9 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -65,11 +68,18 @@ final class BucketStore implements Store {
     try {
       return client.headObject(r -> r.bucket(bucket).key(key)).contentLength();
     } catch (S3Exception e) {
-      if (e.statusCode() == NOT_FOUND) {
-        return -1;
+      if (e.statusCode() != NOT_FOUND) {
+        throw e;
       }
-      throw e;
     }
+    // The answer to HEAD has no error code: a missing bucket, or a gateway that has lost its route,
+    // says 404 as well. A listing fails in those cases.
+    List<S3Object> listed =
+        client.listObjectsV2(r -> r.bucket(bucket).prefix(key).maxKeys(1)).contents();
+    if (listed.stream().anyMatch(object -> object.key().equals(key))) {
+      throw RetryableException.create("the object is listed, but was not found");
+    }
+    return -1;
   }
 
   @Override
@@ -82,20 +92,22 @@ final class BucketStore implements Store {
   }
 
   @Override
-  public List<String> files() throws IOException {
-    return keys().stream()
-        // Some stores list folders as objects.
-        .filter(key -> !key.endsWith("/"))
-        .map(key -> key.substring(root().length()))
-        .toList();
+  public SortedMap<String, Long> sizes() throws IOException {
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    for (S3Object object : objects()) {
+      // Some stores list folders as objects.
+      if (!object.key().endsWith("/")) {
+        sizes.put(object.key().substring(root().length()), object.size());
+      }
+    }
+    return sizes;
   }
 
-  private List<String> keys() throws IOException {
+  private List<S3Object> objects() throws IOException {
     return requests.send(
         place(),
         client ->
             client.listObjectsV2Paginator(r -> r.bucket(bucket).prefix(root())).contents().stream()
-                .map(S3Object::key)
                 .toList());
   }
 
@@ -133,8 +145,11 @@ final class BucketStore implements Store {
 
   @Override
   public void delete(String first) throws IOException {
-    remove(first);
-    List<String> keys = keys();
+    // In a versioned bucket, deleting an object that is not there adds a delete marker.
+    if (size(first) >= 0) {
+      remove(first);
+    }
+    List<String> keys = objects().stream().map(S3Object::key).toList();
     new IncompleteUploads(requests, bucket).abortAll(root(), keys);
     // One by one: not every store can delete several at once.
     for (String key : keys) {

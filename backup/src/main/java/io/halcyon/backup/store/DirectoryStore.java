@@ -1,6 +1,7 @@
 package io.halcyon.backup.store;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -15,7 +16,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Files in a directory. A file is written beside its place, synced, and then renamed.
@@ -37,8 +39,10 @@ final class DirectoryStore implements Store {
 
   @Override
   public long size(String name) throws IOException {
-    Path file = directory.resolve(name);
-    return Files.isRegularFile(file) ? Files.size(file) : -1;
+    return StrictFiles.attributes(directory.resolve(name))
+        .filter(BasicFileAttributes::isRegularFile)
+        .map(BasicFileAttributes::size)
+        .orElse(-1L);
   }
 
   @Override
@@ -47,18 +51,21 @@ final class DirectoryStore implements Store {
   }
 
   @Override
-  public List<String> files() throws IOException {
-    if (!Files.exists(directory)) {
-      return List.of();
+  public SortedMap<String, Long> sizes() throws IOException {
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    if (!StrictFiles.exists(directory)) {
+      return sizes;
     }
     Path root = directory.toRealPath();
-    List<String> names = new ArrayList<>();
     Files.walkFileTree(
         root,
         new SimpleFileVisitor<>() {
           @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            names.add(root.relativize(file).toString());
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            sizes.put(
+                root.relativize(file).toString(),
+                attributes.isSymbolicLink() ? StrictFiles.sizeOrZero(file) : attributes.size());
             return FileVisitResult.CONTINUE;
           }
 
@@ -71,7 +78,7 @@ final class DirectoryStore implements Store {
             throw failed;
           }
         });
-    return names;
+    return sizes;
   }
 
   @Override
@@ -144,12 +151,7 @@ final class DirectoryStore implements Store {
 
   @Override
   public boolean isEmpty() throws IOException {
-    if (!Files.exists(directory)) {
-      return true;
-    }
-    try (Stream<Path> found = Files.list(directory)) {
-      return found.findAny().isEmpty();
-    }
+    return StrictFiles.list(directory).isEmpty();
   }
 
   @Override
@@ -164,7 +166,7 @@ final class DirectoryStore implements Store {
   }
 
   private static void removeAll(Path root) throws IOException {
-    if (!Files.exists(root)) {
+    if (!StrictFiles.exists(root)) {
       return;
     }
     Files.walkFileTree(
@@ -191,15 +193,12 @@ final class DirectoryStore implements Store {
 
   @Override
   public List<Store> below() throws IOException {
-    if (!Files.exists(directory)) {
-      return List.of();
-    }
     List<Store> found = new ArrayList<>();
-    try (Stream<Path> entries = Files.list(directory)) {
-      entries
-          .filter(Files::isDirectory)
-          .sorted()
-          .forEach(entry -> found.add(new DirectoryStore(entry, stores)));
+    for (Path entry : StrictFiles.list(directory)) {
+      // The root of an ext4 volume has this folder, which only root may read.
+      if (!entry.endsWith("lost+found") && StrictFiles.isDirectory(entry)) {
+        found.add(new DirectoryStore(entry, stores));
+      }
     }
     return found;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.SortedMap;
 
 /// A place with files, whose names may have folders before them (`data/x`). Thread-safe.
 ///
@@ -17,14 +18,19 @@ public interface Store {
     return place() + "/" + name;
   }
 
-  /// Returns the size of a file in bytes; -1 if there is none.
+  /// Returns the size of a file in bytes; -1 only if the store has confirmed that there is none.
   long size(String name) throws IOException;
 
   /// Returns a time at or after the last write to a file, which must exist.
   Instant modified(String name) throws IOException;
 
+  /// Returns the sizes of all files by their names, those in folders included.
+  SortedMap<String, Long> sizes() throws IOException;
+
   /// Returns the names of all files, those in folders included.
-  List<String> files() throws IOException;
+  default List<String> files() throws IOException {
+    return List.copyOf(sizes().keySet());
+  }
 
   /// Reads a file from its beginning.
   ///

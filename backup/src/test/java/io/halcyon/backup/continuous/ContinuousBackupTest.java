@@ -15,10 +15,13 @@ import io.halcyon.backup.format.Segment;
 import io.halcyon.backup.format.SegmentWriter;
 import io.halcyon.backup.restore.Comparison;
 import io.halcyon.backup.restore.RestorePoint;
+import io.halcyon.backup.store.Store;
 import io.halcyon.backup.store.Stores;
 import io.halcyon.core.testing.SeededTest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +33,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContinuousBackupTest implements ContinuousBackup.Listener {
   private static final Duration DAY = Duration.ofDays(1);
@@ -216,6 +221,122 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     key = BackupKey.read(keyFile);
     assertThatThrownBy(() -> run(cluster, 1)).hasMessageContaining("is not encrypted");
     assertThat(archive().place().store().files()).containsExactlyInAnyOrderElementsOf(files);
+  }
+
+  /// A link to itself makes `stat` fail with another error than "no such file".
+  @SeededTest(runs = 1)
+  void aFullBackupWhoseManifestCannotBeLookedUpIsNotDeleted(RandomGenerator random)
+      throws Exception {
+    ModelCluster cluster = new ModelCluster(random);
+    run(cluster, 2);
+    Path manifest =
+        Path.of(archive().full(fulls.getFirst().timestamp()).store().show("MANIFEST.json"));
+    Path aside = Files.move(manifest, directory.resolve("aside"));
+    Files.createSymbolicLink(manifest, manifest.getFileName());
+
+    assertThatThrownBy(() -> run(cluster, 1)).isInstanceOf(IOException.class);
+    assertThatThrownBy(archive()::deleteUnfinished).isInstanceOf(IOException.class);
+
+    Files.move(aside, manifest, StandardCopyOption.REPLACE_EXISTING);
+    assertRestores(cluster, fulls.getFirst().timestamp(), cluster.now);
+  }
+
+  private void truncateAFileOf(Manifest full) throws IOException {
+    String file = "data/" + full.files().getFirst().name();
+    archive().full(full.timestamp()).store().write(file, new byte[1]);
+  }
+
+  @SeededTest(runs = 1)
+  void aDamagedFullBackupIsNeitherOfferedNorUsedNorTrustedByTheExpiry(RandomGenerator random)
+      throws Exception {
+    ModelCluster cluster = new ModelCluster(random);
+    retention = new ContinuousBackup.Retention(Duration.ofSeconds(40), DAY);
+    run(cluster, 4);
+    truncateAFileOf(fulls.getLast());
+
+    archive().expire(cluster.now);
+    assertThat(fulls).hasSize(2);
+    assertRestores(cluster, fulls.getFirst().timestamp(), cluster.now);
+
+    truncateAFileOf(fulls.getFirst());
+    Timeline checked = archive().timeline().withoutDamage();
+    assertThat(checked.windows()).isEmpty();
+    assertThatThrownBy(checked::requireFull).hasMessageContaining("it has 1 bytes instead of");
+  }
+
+  @SeededTest(runs = 1)
+  void anEmptySegmentEndsTheWindow(RandomGenerator random) throws Exception {
+    run(new ModelCluster(random), 4);
+    Files.write(file(segments.get(1)), new byte[0]);
+
+    Timeline checked = archive().timeline().withoutDamage();
+
+    assertThat(checked.windows())
+        .containsExactly(
+            new Timeline.Window(fulls.getFirst().timestamp(), segments.get(1).since()));
+    assertThat(checked.problems()).first().asString().endsWith("is damaged: it is empty");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noFileOfTheLeaseIsRewrittenWithoutBound(boolean deadContender) throws Exception {
+    Map<String, Integer> versions = new TreeMap<>();
+    try (var lease = new WriterLease(archive(), DAY)) {
+      lease.acquire();
+      if (deadContender) {
+        archive().writers().write("0".repeat(16), new byte[1]);
+      }
+      for (int renewal = 0; renewal < 3 * WriterLease.RENEWALS_PER_FILE + 5; renewal++) {
+        lease.renew();
+        lease.requireHeld();
+        archive().writers().files().forEach(file -> versions.merge(file, 1, Integer::sum));
+      }
+      assertThat(archive().writers().files()).hasSize(1);
+    }
+
+    assertThat(versions.values()).allMatch(count -> count <= 2 * WriterLease.RENEWALS_PER_FILE);
+    assertThat(archive().writers().files()).isEmpty();
+  }
+
+  /// A contender of any release watches only the files that it listed first.
+  @Test
+  void theFileThatAContenderWatchesKeepsChangingUntilTheContenderIsGone() throws Exception {
+    Store writers = archive().writers();
+    String contender = "0".repeat(16);
+    try (var lease = new WriterLease(archive(), DAY)) {
+      lease.acquire();
+      String watched = writers.files().getFirst();
+      for (int renewal = 1; renewal < WriterLease.RENEWALS_PER_FILE; renewal++) {
+        lease.renew();
+      }
+      writers.write(contender, new byte[1]);
+
+      for (int renewal = 0; renewal < WriterLease.RENEWALS_PER_FILE; renewal++) {
+        long before = writers.size(watched);
+        lease.renew();
+        assertThat(writers.size(watched)).isPositive().isNotEqualTo(before);
+      }
+      lease.renew();
+
+      assertThat(writers.files()).doesNotContain(watched, contender);
+    }
+  }
+
+  @Test
+  void aWriterThatLosesItsPreviousFileHasLostTheLease() throws Exception {
+    try (var lease = new WriterLease(archive(), DAY)) {
+      lease.acquire();
+      String watched = archive().writers().files().getFirst();
+      for (int renewal = 0; renewal < WriterLease.RENEWALS_PER_FILE; renewal++) {
+        lease.renew();
+      }
+      assertThat(archive().writers().files()).hasSize(2);
+
+      archive().writers().remove(watched);
+      lease.renew();
+
+      assertThatThrownBy(lease::requireHeld).hasMessageContaining("taken over");
+    }
   }
 
   @Test

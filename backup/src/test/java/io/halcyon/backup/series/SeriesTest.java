@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.store.Store;
 import io.halcyon.backup.store.Stores;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SeriesTest {
   private static final Instant START = Instant.parse("2026-01-01T03:00:00Z");
@@ -229,5 +232,20 @@ class SeriesTest {
     file("20260102T030000Z/KEEP");
     assertThat(series.expire(WEEK, day(20))).hasSize(1);
     assertThat(left()).containsExactly("day0", "day1", "day20");
+  }
+
+  /// A link to itself makes `stat` fail with another error than "no such file".
+  @ParameterizedTest
+  @ValueSource(strings = {"MANIFEST.json", "KEEP"})
+  void aFileThatCannotBeLookedUpStopsTheExpiry(String name) throws IOException {
+    var _ = take(0);
+    var _ = take(8);
+    Store old = series.members().getFirst().directory().store();
+    old.remove(name);
+    Files.createSymbolicLink(Path.of(old.show(name)), Path.of(name));
+
+    assertThatThrownBy(() -> series.expire(WEEK, day(9))).isInstanceOf(IOException.class);
+
+    assertThat(Path.of(old.show("MANIFEST.json.sha256"))).exists();
   }
 }

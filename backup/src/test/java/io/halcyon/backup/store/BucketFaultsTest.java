@@ -3,6 +3,7 @@ package io.halcyon.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.store.FaultyBucket.Response;
 import java.io.IOException;
 import java.io.InputStream;
@@ -244,5 +245,42 @@ class BucketFaultsTest {
       })
   void theModulesThatTheSdkLoadsForAProfileAreThere(String factory) throws ClassNotFoundException {
     assertThat(Class.forName("software.amazon.awssdk.services." + factory)).isNotInterface();
+  }
+
+  @Test
+  void anObjectIsAbsentOnlyIfAListingAgrees() throws IOException {
+    Store store = stores.at("s3://backups/absent");
+    put(store, "small", SMALL);
+    AtomicInteger heads = new AtomicInteger();
+    bucket.behave(request ->
+        request.method().equals("HEAD") && heads.getAndIncrement() == 0
+            ? Response.of(404, "")
+            : bucket.forward(request));
+
+    assertThat(store.size("small")).isEqualTo(SMALL.length);
+    assertThat(store.size("sma")).isEqualTo(-1);
+    assertThatThrownBy(() -> stores.at("s3://no-such-bucket/x").size("small"))
+        .isInstanceOf(IOException.class);
+    for (int status : List.of(403, 404)) {
+      bucket.behave(_ -> Response.of(status, ""));
+      assertThatThrownBy(() -> store.size("small")).isInstanceOf(IOException.class);
+    }
+  }
+
+  /// Each such request would add a delete marker to a versioned bucket.
+  @Test
+  void whatIsGoneIsNotDeletedAgain() throws IOException {
+    Store shared = stores.at("s3://backups/markers/shared");
+    put(shared, "notes.txt", SMALL);
+    AtomicInteger deletions = new AtomicInteger();
+    bucket.behave(request -> {
+      deletions.addAndGet(request.method().equals("DELETE") ? 1 : 0);
+      return bucket.forward(request);
+    });
+
+    new BackupDirectory(shared, null).delete();
+    new BackupDirectory(shared.at("../empty"), null).delete();
+
+    assertThat(deletions).hasValue(0);
   }
 }

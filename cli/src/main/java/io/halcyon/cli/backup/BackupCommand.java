@@ -6,6 +6,7 @@ import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.create.BackupRun;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.restore.Chain;
 import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
@@ -14,6 +15,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -200,10 +202,12 @@ public final class BackupCommand implements Runnable {
             if (candidate.isBackup()) {
               found.add(new Found(candidate, candidate.manifest()));
             } else if (archive.exists()) {
-              windows.addAll(Reports.windows(archive.timeline(), terminal));
+              windows.addAll(Reports.windows(archive.timeline().withoutDamage(), terminal));
             }
           } catch (BackupException damaged) {
             terminal.err().println("warning: " + damaged.getMessage());
+          } catch (AccessDeniedException denied) {
+            terminal.report("warning: " + denied.getFile() + ": permission denied");
           }
         }
       }
@@ -221,7 +225,9 @@ public final class BackupCommand implements Runnable {
 
   @Command(
       name = "show",
-      header = "Shows a backup and its files, or the moments that a continuous backup can restore.")
+      header = "Shows a backup and its files, or the moments that a continuous backup can restore.",
+      description =
+          "It checks the manifests and the names and sizes of files. Only halcyon backup verify reads their contents.")
   static final class Show implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final PlaceOptions places = new PlaceOptions();
@@ -251,7 +257,9 @@ public final class BackupCommand implements Runnable {
         BackupDirectory directory = places.at(place);
         Archive archive = new Archive(directory);
         if (archive.exists()) {
-          show(archive.timeline());
+          show(archive.timeline().withoutDamage());
+          noteUnchecked(
+              directory, "the contents of the files, and whether a file of changes is cut short");
           return 0;
         }
         Manifest manifest = directory.manifest();
@@ -264,8 +272,29 @@ public final class BackupCommand implements Runnable {
           terminal.out().println();
           printer.rows(files);
         }
+        warnOfDamage(directory);
+        noteUnchecked(directory, "the contents of the files");
         return 0;
       }
+    }
+
+    /// Covers the backups that an incremental one needs, too.
+    private void warnOfDamage(BackupDirectory directory) throws IOException {
+      try {
+        for (Chain.Link link : Chain.of(directory).links()) {
+          link.directory()
+              .damage(link.manifest())
+              .forEach(damage -> terminal.report("warning: " + damage));
+        }
+      } catch (BackupException brokenChain) {
+        terminal.report("warning: " + brokenChain.getMessage());
+      }
+    }
+
+    private void noteUnchecked(BackupDirectory directory, String unchecked) {
+      terminal.report(
+          "note: not checked: %s; halcyon backup verify %s reads them"
+              .formatted(unchecked, directory.store().place()));
     }
   }
 }
