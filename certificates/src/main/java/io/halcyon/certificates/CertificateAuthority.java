@@ -1,5 +1,6 @@
 package io.halcyon.certificates;
 
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
@@ -84,8 +85,8 @@ public final class CertificateAuthority {
   }
 
   /// Returns whether a directory holds one.
-  public static boolean exists(Path directory) {
-    return Files.exists(directory.resolve(NAME + ".key"));
+  public static boolean exists(Path directory) throws IOException {
+    return StrictFiles.exists(directory.resolve(NAME + ".key"));
   }
 
   /// Opens the authority of a directory.

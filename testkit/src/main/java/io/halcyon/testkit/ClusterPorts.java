@@ -1,5 +1,6 @@
 package io.halcyon.testkit;
 
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -48,7 +49,7 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
   /// @throws BindException if a saved port, which cannot be replaced, is taken
   static ClusterPorts of(Path directory, int nodes, Choice choice) throws IOException {
     Path file = directory.resolve(FILE);
-    if (Files.exists(file)) {
+    if (StrictFiles.exists(file)) {
       return load(file, nodes);
     }
     ClusterPorts chosen = choose(nodes, choice);

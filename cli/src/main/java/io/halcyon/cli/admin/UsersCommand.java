@@ -4,6 +4,7 @@ import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.sql.role.ScramVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,13 +67,13 @@ final class UsersCommand implements Callable<Integer> {
   }
 
   private Map<String, ScramVerifier> read() throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!StrictFiles.isDirectory(directory)) {
       throw options.wrong(directory + " is not a directory");
     }
     Map<String, ScramVerifier> users = new TreeMap<>();
     try (var files = Files.newDirectoryStream(directory, "[!.]*")) {
       for (Path file : files) {
-        boolean fits = Files.isRegularFile(file) && Files.size(file) <= PASSWORD_BYTES_MAX;
+        boolean fits = StrictFiles.isRegularFile(file) && Files.size(file) <= PASSWORD_BYTES_MAX;
         String password = fits ? Files.readString(file).replaceFirst("\\r?\\n\\z", "") : "";
         if (password.isEmpty()) {
           throw options.wrong(

@@ -1,7 +1,6 @@
 package io.halcyon.cli.chaos;
 
 import io.halcyon.chaos.agent.Defect;
-import io.halcyon.chaos.agent.Machine;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.FileSystem;
@@ -22,6 +21,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.verify.LiveView;
 import io.halcyon.cli.verify.Summary;
 import io.halcyon.core.config.DurationText;
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.run.RunFiles;
@@ -43,7 +43,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -477,7 +476,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (kind.needsNetwork() && !chosen.disturbsNetwork()) {
       return Optional.of("that needs the backend containers or netns");
     }
-    if (kind.needsProc() && !Files.exists(Machine.UNREADABLE)) {
+    if (kind.needsProc() && !System.getProperty("os.name").equals("Linux")) {
       return Optional.of("that needs Linux");
     }
     return kind.needsDisks() && disks == null ? FileSystem.TMPFS.obstacle() : Optional.empty();
@@ -503,12 +502,8 @@ public final class ChaosCommand implements Callable<Integer> {
   /// What an earlier run has left would be taken for the servers' data.
   private Path empty(Path directory) throws IOException {
     Path full = directory.toAbsolutePath().normalize();
-    if (Files.exists(full)) {
-      try (Stream<Path> files = Files.list(full)) {
-        if (files.findAny().isPresent()) {
-          throw wrong("--report: there are files in " + full + "; name another directory");
-        }
-      }
+    if (!StrictFiles.list(full).isEmpty()) {
+      throw wrong("--report: there are files in " + full + "; name another directory");
     }
     return full;
   }

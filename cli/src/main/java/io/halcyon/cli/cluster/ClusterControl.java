@@ -1,6 +1,7 @@
 package io.halcyon.cli.cluster;
 
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -56,7 +57,7 @@ final class ClusterControl implements AutoCloseable {
   ///
   /// @throws CommandFailure if there is none
   static ClusterControl existing(Path place, Terminal terminal) throws IOException {
-    if (!Files.isDirectory(place) || LocalCluster.load(place).isEmpty()) {
+    if (!StrictFiles.isDirectory(place) || LocalCluster.load(place).isEmpty()) {
       throw new CommandFailure(
           "no cluster in "
               + place

@@ -3,8 +3,8 @@ package io.halcyon.cli.cluster;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public record LocalCluster(
   /// Returns the cluster of a directory, if there is one.
   static Optional<LocalCluster> load(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    return Files.exists(file)
+    return StrictFiles.exists(file)
         ? Optional.of(JSON.readValue(file.toFile(), LocalCluster.class))
         : Optional.empty();
   }

@@ -6,6 +6,7 @@ import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.RawJson;
 import io.halcyon.cli.output.Row;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ final class FeedDirectory implements FeedSink {
 
   private void recover() throws IOException {
     Path known = directory.resolve(POSITION);
-    if (Files.exists(known)) {
+    if (StrictFiles.exists(known)) {
       JsonNode read = JSON.readTree(Files.readAllBytes(known));
       if (!read.path("follows").equals(JSON.readTree(follows))) {
         throw new IOException(
@@ -79,7 +80,7 @@ final class FeedDirectory implements FeedSink {
       }
       position = read.path("position").asText();
       last = read.path("file").asLong();
-      if (Files.exists(part(last))) {
+      if (StrictFiles.exists(part(last))) {
         publish(last);
       }
     }

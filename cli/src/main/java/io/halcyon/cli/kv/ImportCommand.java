@@ -13,6 +13,7 @@ import io.halcyon.cli.transfer.KeyColumn;
 import io.halcyon.cli.transfer.Pair;
 import io.halcyon.cli.transfer.PairSource;
 import io.halcyon.cli.transfer.PairSources;
+import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -151,7 +152,7 @@ final class ImportCommand implements Callable<Integer> {
       return PairSources.open(new TextInput(context.terminal().in(), encoding.charset()), -1, how);
     }
     Path path = Path.of(name);
-    if (!Files.isRegularFile(path)) {
+    if (!StrictFiles.isRegularFile(path)) {
       throw options.wrong("no such file: " + path);
     }
     return PairSources.open(

@@ -6,6 +6,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.sql.ScriptReader.Item;
 import io.halcyon.client.SqlException;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -92,7 +93,7 @@ final class Interpreter {
   }
 
   boolean runFile(Path file) throws IOException {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+    if (!Files.isReadable(file) || StrictFiles.isDirectory(file)) {
       terminal.report("error: " + file + " cannot be read");
       return false;
     }

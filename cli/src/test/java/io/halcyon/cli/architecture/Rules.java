@@ -45,6 +45,18 @@ final class Rules {
           "java.util.Collections", Set.of("shuffle"),
           "java.lang.Math", Set.of("random"));
 
+  /// The calls that answer "absent" or "empty" when the file system fails.
+  private static final Map<String, Set<String>> LENIENT_FILE_CHECKS =
+      Map.of(
+          "java.nio.file.Files",
+          Set.of("exists", "notExists", "isRegularFile", "isDirectory", "isSymbolicLink"),
+          "java.io.File",
+          Set.of("exists", "isFile", "isDirectory", "list", "listFiles", "length", "lastModified"));
+
+  /// Two gauges of disk usage, and the removal of an unpacked library.
+  private static final Set<String> MAY_IGNORE_FILE_ERRORS =
+      Set.of("LogInspection", "ProcessResources", "NativeLibrary");
+
   static final ArchRule ROCKSDB =
       noClasses()
           .that()
@@ -122,6 +134,15 @@ final class Rules {
           .accessTargetWhere(
               touches("a thread sleeps", Map.of("java.lang.Thread", Set.of("sleep"))))
           .because("waiting goes through the clock or a condition");
+
+  static final ArchRule FILE_CHECKS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(BENCH, "io.halcyon.chaos..")
+          .and(describe("decide on data", t -> !MAY_IGNORE_FILE_ERRORS.contains(outermost(t))))
+          .should()
+          .accessTargetWhere(touches("an I/O error reads as absence", LENIENT_FILE_CHECKS))
+          .because("only \"no such file\" means absent; use StrictFiles");
 
   static final ArchRule RELOCATED =
       noClasses()

@@ -7,9 +7,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,7 @@ class RulesTest {
         Rules.CLOCKS,
         Rules.RANDOM,
         Rules.SLEEP,
+        Rules.FILE_CHECKS,
         Rules.RELOCATED,
         Rules.NAMES,
         Rules.PACKAGES);
@@ -44,6 +48,7 @@ class RulesTest {
   /// Breaks the rules that can be broken without a library.
   static final class OffenderUtil {
     static final LongSupplier CLOCK = System::nanoTime;
+    static final Predicate<Path> FOLDER = Files::isDirectory;
 
     private OffenderUtil() {}
 
@@ -67,7 +72,8 @@ class RulesTest {
   @Test
   void offendersAreFound() {
     JavaClasses offender = new ClassFileImporter().importClasses(OffenderUtil.class);
-    for (ArchRule rule : List.of(Rules.CLOCKS, Rules.RANDOM, Rules.SLEEP, Rules.NAMES)) {
+    for (ArchRule rule :
+        List.of(Rules.CLOCKS, Rules.RANDOM, Rules.SLEEP, Rules.FILE_CHECKS, Rules.NAMES)) {
       assertThat(rule.evaluate(offender).hasViolation()).as(rule.getDescription()).isTrue();
     }
     JavaClasses here = new ClassFileImporter().importClasses(RulesTest.class);

@@ -1,5 +1,6 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.file.StrictFiles;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class SpillSpace {
   /// Opens a new file that nobody else can.
   public FileChannel open() {
     try {
-      if (!Files.isDirectory(directory)) {
+      if (!StrictFiles.isDirectory(directory)) {
         Files.createDirectories(directory, ofUserAlone());
       }
       // Readable by the user alone, and never one that is there already.
