@@ -43,6 +43,8 @@ final class Callers {
     private @Nullable Routine called;
     // Its own, while the function that it has called has others.
     private @Nullable Long snapshot;
+    // While it does a part of its work as another role.
+    private @Nullable SessionContext otherRole;
 
     /// @param allowed what the functions may do that it calls
     /// @param context of the session above
@@ -59,6 +61,22 @@ final class Callers {
 
     SessionContext context() {
       return context;
+    }
+
+    /// Returns the context in which it calls functions at the moment.
+    SessionContext calling() {
+      return otherRole == null ? context : otherRole;
+    }
+
+    /// Has it call functions in another context during some work.
+    <R> R callingIn(SessionContext other, Supplier<R> work) {
+      SessionContext before = otherRole;
+      otherRole = other;
+      try {
+        return work.get();
+      } finally {
+        otherRole = before;
+      }
     }
 
     OvertakenScans scans() {
@@ -110,10 +128,13 @@ final class Callers {
     long others = own == null ? 0 : snapshots.applyAsLong(own);
     statement.snapshot = null;
     running.push(statement);
+    SessionContext otherRole = statement.otherRole;
+    statement.otherRole = null;
     try {
       work.run();
     } finally {
       running.pop();
+      statement.otherRole = otherRole;
       statement.snapshot = own;
     }
     if (own != null) {

@@ -32,7 +32,7 @@ final class SealedCalls implements SessionServices {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final SealedEngine engine;
-  // by the ids of schemas
+  // by the ids of functions
   private final Map<Integer, SqlSession> sessions = new HashMap<>();
 
   private SealedCalls(
@@ -56,8 +56,7 @@ final class SealedCalls implements SessionServices {
   @Override
   public @Nullable Object call(
       int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
-    SqlSession session =
-        sessions.computeIfAbsent(catalog.routines().of(function).descriptor().schema(), this::open);
+    SqlSession session = sessions.computeIfAbsent(function, this::open);
     try {
       return engine.served(session.context()).services().call(function, types, arguments, null);
     } finally {
@@ -66,9 +65,10 @@ final class SealedCalls implements SessionServices {
     }
   }
 
-  private SqlSession open(int schema) {
-    String owner = catalog.owner(table.id()).name();
-    Authority.of(catalog, owner).require(Privilege.USAGE, schema);
+  private SqlSession open(int function) {
+    int schema = catalog.routines().of(function).descriptor().schema();
+    Authority.ofOwner(catalog, table.id()).require(Privilege.USAGE, schema);
+    String owner = catalog.callerFor(table.id(), function).name();
     DatabaseDescriptor database = catalog.database();
     return new SqlSession(
         engine,

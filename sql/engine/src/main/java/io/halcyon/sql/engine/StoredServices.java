@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -301,7 +302,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
             routine,
             caller -> {
               Supplier<@Nullable Object> body =
-                  () -> caller.context().services().run(routine, arguments, firing);
+                  () -> caller.calling().services().run(routine, arguments, firing);
               boolean freely = now.tables().readsFreely();
               try {
                 Object result =
@@ -318,15 +319,29 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
                 return result;
               } finally {
                 now.tables().onlyReads(freely);
-                var _ = serve(caller.context(), now, onSnapshot);
+                var _ = serve(caller.calling(), now, onSnapshot);
               }
             });
+  }
+
+  @Override
+  public <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
+    EngineTransaction now = Objects.requireNonNull(transaction);
+    Callers.Caller caller = now.callers().innermost();
+    try {
+      return above.runAs(
+          role,
+          own,
+          other -> caller.callingIn(other, () -> work.apply(serve(other, now, onSnapshot))));
+    } finally {
+      var _ = serve(caller.calling(), now, onSnapshot);
+    }
   }
 
   /// Has a statement work with its own rights in the midst of those of a function that it has
   /// called.
   private void asItself(Callers.Caller statement, EngineTransaction now, Runnable work) {
-    SessionContext inner = now.callers().innermost().context();
+    SessionContext inner = now.callers().innermost().calling();
     try {
       var _ = serve(statement.context(), now, onSnapshot);
       now.callers().resume(statement, work);

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDependencies;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -163,12 +164,27 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     transaction.edit().remove(relation);
   }
 
+  private static Descriptor withoutStaleGrants(Descriptor object, CatalogSnapshot catalog) {
+    if (!(object instanceof SchemaDescriptor schema)) {
+      return object;
+    }
+    SchemaDescriptor left = schema;
+    for (int id : schema.access().keySet()) {
+      if (catalog.find(id) == null) {
+        left = left.withAccess(id, null);
+      }
+    }
+    return left;
+  }
+
   /// A transaction has committed.
   void committed(EngineTransaction transaction) {
     if (nextNumber == -1 && !used) {
       return; // it never had one
     }
-    List<Descriptor> now = transaction.snapshot().temporary();
+    CatalogSnapshot catalog = transaction.snapshot();
+    List<Descriptor> now =
+        Lists.map(catalog.temporary(), each -> withoutStaleGrants(each, catalog));
     if (!now.equals(known) || transaction.edit().changed()) {
       views.clear();
       for (Descriptor object : now) {

@@ -7,8 +7,10 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ public final class Acl {
     }
     Set<Privilege> forgone = catalog.owner(object).forgoneOn(object);
     addPlain(owner, Lists.filter(possible, each -> !forgone.contains(each)));
-    for (RoleDescriptor role : catalog.roles()) {
+    for (RoleDescriptor role : catalog.grantees(object)) {
       addPlain(role.id(), role.privileges().getOrDefault(object, Set.of()));
       role.entriesOn(object).stream()
           .sorted(Comparator.comparingInt(AclEntry::grantor))
@@ -92,7 +94,7 @@ public final class Acl {
 
   /// Returns whether an object has privileges that are not {@linkplain AclEntry#plain plain}.
   public static boolean hasEntries(CatalogSnapshot catalog, int object) {
-    return Lists.any(catalog.roles(), role -> role.entries().containsKey(object));
+    return Lists.any(catalog.grantees(object), role -> role.entries().containsKey(object));
   }
 
   /// Returns the items, each after the grant option that it depends on: a dump replays them in
@@ -179,7 +181,7 @@ public final class Acl {
     Map<Integer, List<Item>> byGrantee =
         items.stream().collect(Collectors.groupingBy(Item::grantee));
     List<Descriptor> changed = new ArrayList<>();
-    for (RoleDescriptor role : catalog.roles()) {
+    for (RoleDescriptor role : catalog.grantees(object)) {
       Set<Privilege> plain = EnumSet.noneOf(Privilege.class);
       Set<AclEntry> entries = new HashSet<>();
       for (Item item : byGrantee.getOrDefault(role.id(), List.of())) {
@@ -197,8 +199,17 @@ public final class Acl {
       }
       changed.addAll(holding(role.withEntries(object, entries), plain));
     }
-    changed.removeIf(each -> each.equals(catalog.find(each.id())));
-    return changed;
+    SchemaDescriptor temporary = catalog.temporarySchemaOf(object);
+    List<Descriptor> written =
+        temporary == null ? changed : List.of(temporary.withGrants(object, grants(changed)));
+    return Lists.filter(written, each -> !each.equals(catalog.find(each.id())));
+  }
+
+  private List<Grant> grants(List<Descriptor> roles) {
+    return roles.stream()
+        .map(role -> ((RoleDescriptor) role).grantOn(object))
+        .filter(grant -> !grant.equals(Grant.none(grant.role(), object)))
+        .toList();
   }
 
   private List<Descriptor> holding(RoleDescriptor role, Set<Privilege> plain) {

@@ -69,7 +69,7 @@ public final class Authority {
     return of(catalog, name, true);
   }
 
-  /// Returns the authority of an object's owner. What nobody owns is the first role's.
+  /// Returns the authority of an object's {@linkplain CatalogSnapshot#owner owner}.
   public static Authority ofOwner(CatalogSnapshot catalog, int object) {
     RoleDescriptor owner = catalog.owner(object);
     boolean first = owner.id() == RoleDescriptor.FIRST.id();
@@ -167,19 +167,24 @@ public final class Authority {
 
   public boolean owns(int object) {
     return everything
-        || SchemaDescriptor.isTemporary(catalog.find(object))
-        || rights.stream().anyMatch(each -> each.owns().contains(object));
+        || Lists.any(rights, each -> catalog.grantee(each, object).owns().contains(object));
   }
 
   public boolean may(Privilege privilege, int object) {
     return everything
-        || SchemaDescriptor.isTemporary(catalog.find(object))
-        || Lists.any(rights, each -> each.has(privilege, object))
+        || object == SchemaDescriptor.TEMPORARY.id()
+        || Lists.any(rights, each -> catalog.grantee(each, object).has(privilege, object))
+        || isShared(privilege, object)
         || (catalog.find(object) instanceof DatabaseDescriptor database
             && database.ofEverybody().contains(privilege))
         || (privilege == Privilege.EXECUTE
             && catalog.find(object) instanceof FunctionDescriptor function
             && !function.restricted());
+  }
+
+  private boolean isShared(Privilege privilege, int object) {
+    SchemaDescriptor temporary = catalog.temporarySchemaOf(object);
+    return temporary != null && temporary.accessTo(object).allowsEverybody(privilege);
   }
 
   /// @throws SqlError 42501 if the user may not
@@ -207,7 +212,8 @@ public final class Authority {
   }
 
   private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
-    return Lists.any(rights, each -> Lists.any(each.entriesOn(object), wanted));
+    return Lists.any(
+        rights, each -> Lists.any(catalog.grantee(each, object).entriesOn(object), wanted));
   }
 
   /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
@@ -229,7 +235,9 @@ public final class Authority {
   /// Returns those of some privileges that the user may grant as one of its roles.
   public List<Privilege> options(int grantor, Set<Privilege> privileges, int object, int column) {
     Set<AclEntry> held =
-        catalog.find(grantor) instanceof RoleDescriptor found ? found.entriesOn(object) : Set.of();
+        catalog.find(grantor) instanceof RoleDescriptor found
+            ? catalog.grantee(found, object).entriesOn(object)
+            : Set.of();
     return Lists.filter(
         privileges,
         privilege ->

@@ -52,9 +52,14 @@ public final class TableRestore {
 
   /// Returns sentences about what the restore leaves out.
   public List<String> notes(Storage storage) {
-    return scope.tables().isEmpty()
-        ? List.of()
-        : ForeignKeyNotes.of(saved.snapshot(), wanted(storage.look(CatalogStore::load)).objects());
+    if (scope.tables().isEmpty()) {
+      return List.of();
+    }
+    CatalogSnapshot target = storage.look(CatalogStore::load);
+    List<Descriptor> objects = wanted(target).objects();
+    List<String> notes = new ArrayList<>(ForeignKeyNotes.of(saved.snapshot(), objects));
+    notes.addAll(new RestoredOwners(saved.snapshot(), target, objects).notes());
+    return notes;
   }
 
   /// Takes a number for each under which the backup has keys that are needed.
@@ -128,6 +133,8 @@ public final class TableRestore {
     if (!scope.database().isEmpty()) {
       edit.replace(
           new RestoredDatabase(saved.snapshot(), scope, now).grantees(renumbering), List.of());
+    } else if (!scope.isAll()) {
+      new RestoredOwners(saved.snapshot(), now, wanted.objects()).record(edit, renumbering);
     }
     edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
@@ -176,6 +183,7 @@ public final class TableRestore {
       all.objects().addAll(choice.taken());
       all.known().putAll(choice.known());
     });
+    new RestoredOwners(backup, target, all.objects()).requireSafe();
     return all;
   }
 

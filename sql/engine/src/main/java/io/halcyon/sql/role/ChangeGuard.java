@@ -19,7 +19,10 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.TemporaryAccess;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Acl;
@@ -40,19 +43,21 @@ public final class ChangeGuard {
   /// @param edit the transaction's catalog, with the statement's changes
   /// @throws SqlError 42501 if the user may not do that
   public static void settle(
-      Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
-    settle(authority, authority.role(), statement, before, edit, _ -> false);
+      SessionContext session, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
+    settle(session, null, statement, before, edit, _ -> false);
   }
 
-  /// @param maker whose the new objects are to be; null for the first role's
+  /// @param named whose the new objects are to be; null for the user's
   /// @param allowed what only follows from something that the user was found to have the right to
   public static void settle(
-      Authority authority,
-      @Nullable RoleDescriptor maker,
+      SessionContext session,
+      @Nullable RoleDescriptor named,
       Statement statement,
       CatalogSnapshot before,
       CatalogEdit edit,
       Predicate<Difference> allowed) {
+    Authority authority = Authority.of(before, session);
+    RoleDescriptor maker = named == null ? authority.role() : named;
     if (!authority.isSuperuser()) {
       List<Difference> all = Difference.between(before, edit.snapshot());
       judge(authority, statement, before, all.stream().filter(allowed.negate()).toList());
@@ -64,12 +69,20 @@ public final class ChangeGuard {
       if (before.find(now.id()) != null || !isOwned(now)) {
         continue;
       }
+      SchemaDescriptor temporary = edit.snapshot().temporarySchemaOf(now.id());
+      if (temporary != null) {
+        // What a SECURITY DEFINER function creates is kept from its callers.
+        boolean shared = Acting.of(session).reason() != Acting.Reason.DEFINER;
+        edit.put(temporary.withAccess(now.id(), new TemporaryAccess(shared, List.of())));
+      }
       if (now instanceof SequenceDescriptor sequence
           && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
         // Whoever has added a column, its sequence is the table's owner's.
         Owners.transfer(edit, Set.of(sequence.id()), before.owner(table.id()));
       } else if (maker != null) {
         Owners.transfer(edit, Set.of(now.id()), maker);
+      } else if (SchemaDescriptor.isTemporary(now)) {
+        Owners.transfer(edit, Set.of(now.id()), RoleDescriptor.FIRST);
       }
       DefaultPrivileges.grant(edit, now);
     }
@@ -88,7 +101,7 @@ public final class ChangeGuard {
     return !(object instanceof RoleDescriptor
             || object instanceof DatabaseDescriptor
             || object instanceof TablespaceDescriptor)
-        && !SchemaDescriptor.isTemporary(object);
+        && object.id() != SchemaDescriptor.TEMPORARY.id();
   }
 
   private static void judge(

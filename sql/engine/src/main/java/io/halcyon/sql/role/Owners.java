@@ -5,9 +5,11 @@ import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -45,6 +47,32 @@ public final class Owners {
 
   /// Makes objects a role's, whoever has owned them.
   public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+    Set<Integer> stored = new TreeSet<>();
+    for (int object : given) {
+      SchemaDescriptor temporary = edit.snapshot().temporarySchemaOf(object);
+      if (temporary != null) {
+        transferTemporary(edit, temporary, object, owner);
+      } else if (object != SchemaDescriptor.TEMPORARY.id()) {
+        stored.add(object);
+      }
+    }
+    if (!stored.isEmpty()) {
+      transferStored(edit, stored, owner);
+    }
+  }
+
+  private static void transferTemporary(
+      CatalogEdit edit, SchemaDescriptor schema, int object, RoleDescriptor owner) {
+    CatalogSnapshot before = edit.snapshot();
+    edit.put(
+        schema.withGrants(
+            object, List.of(new Grant(owner.id(), object, true, Set.of(), Set.of(), Set.of()))));
+    if (before.owner(object).owns().contains(object)) {
+      Acl.of(before, object).transferred(edit.snapshot()).changes().forEach(edit::put);
+    }
+  }
+
+  private static void transferStored(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
     CatalogSnapshot before = edit.snapshot();
     // What an owner was granted is part of owning, and ends with it.
     for (int object : given) {
@@ -59,7 +87,7 @@ public final class Owners {
         edit.put(role.disowning(given));
       }
     }
-    // What nobody owns is the first role's.
+    // The first role has all that no other role lists.
     if (owner.id() != RoleDescriptor.FIRST.id()
         && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
       edit.put(now.owning(given));
@@ -117,6 +145,7 @@ public final class Owners {
       RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
       Set<Integer> here = new HashSet<>(role.owns());
       here.removeIf(id -> transaction.snapshot().find(id) == null);
+      here.addAll(temporaryOf(role, transaction.snapshot()));
       transfer(transaction.edit(), here, heir);
     }
     return "REASSIGN OWNED";
@@ -142,10 +171,11 @@ public final class Owners {
         throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
       }
       owned.addAll(role.owns());
+      owned.addAll(temporaryOf(role, transaction.snapshot()));
       transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
       DefaultPrivileges.endOf(role, transaction.edit());
-      for (int object : role.entries().keySet()) {
-        if (transaction.snapshot().find(object) != null && !role.owns().contains(object)) {
+      for (int object : withAclItems(role, transaction.snapshot())) {
+        if (transaction.snapshot().find(object) != null && !owned.contains(object)) {
           authority.requireOwner(object);
           Acl acl = Acl.of(transaction.snapshot(), object);
           acl.revoke(each -> each.grantee() == role.id(), false, true);
@@ -156,6 +186,25 @@ public final class Owners {
     return owned.stream()
         .flatMap(id -> Stream.ofNullable(transaction.snapshot().find(id)))
         .toList();
+  }
+
+  private static List<Integer> temporaryOf(RoleDescriptor role, CatalogSnapshot catalog) {
+    return Lists.filter(
+        Lists.map(catalog.temporary(), Descriptor::id),
+        object -> catalog.grantee(role, object).owns().contains(object));
+  }
+
+  /// Returns the objects on which a role has privileges that only their {@link Acl} can revoke.
+  private static List<Integer> withAclItems(RoleDescriptor role, CatalogSnapshot catalog) {
+    Stream<Integer> temporary =
+        catalog.temporary().stream()
+            .map(Descriptor::id)
+            .filter(object ->
+                !catalog
+                    .grantee(role, object)
+                    .grantOn(object)
+                    .equals(Grant.none(role.id(), object)));
+    return Stream.concat(role.entries().keySet().stream(), temporary).toList();
   }
 
   private static RoleDescriptor leaving(

@@ -59,8 +59,8 @@ final class PrivilegeChanges {
       Acl acl = Acl.of(transaction.snapshot(), object.id());
       Change change = new Change(grant, grantees, user, object, acl);
       byColumn(grant, object).forEach((column, privileges) -> apply(change, column, privileges));
-      // Every role of a session has all privileges on its temporary objects.
-      if (!SchemaDescriptor.isTemporary(object)) {
+      // Every role of a session may use its temporary schema.
+      if (object.id() != SchemaDescriptor.TEMPORARY.id()) {
         acl.changes().forEach(transaction.edit()::put);
       }
     }

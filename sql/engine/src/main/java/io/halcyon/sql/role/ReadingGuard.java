@@ -193,7 +193,7 @@ public final class ReadingGuard implements Catalog {
     return catalog.checkOption(view);
   }
 
-  /// A temporary view has no recorded owner, so it lends no privileges.
+  /// Every role of the session may read a temporary view, so it lends no privileges.
   private Authority readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
             && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))

@@ -18,7 +18,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.role.Audit;
 import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.ReadingGuard;
@@ -85,7 +84,7 @@ public final class Materializer {
                 create.materializedView() ? view(create) : null);
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
-    ChangeGuard.settle(Authority.of(before, session), create, before, transaction.edit());
+    ChangeGuard.settle(session, create, before, transaction.edit());
     transaction.catalogChanged();
     Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());
     if (!create.withData()) {
@@ -207,7 +206,7 @@ public final class Materializer {
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     StorageNumbers.drop(transaction.storage(), old);
-    ChangeGuard.settle(Authority.of(before, session), refresh, before, transaction.edit());
+    ChangeGuard.settle(session, refresh, before, transaction.edit());
     transaction.catalogChanged();
     String tag = "REFRESH MATERIALIZED VIEW";
     Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());

@@ -259,13 +259,11 @@ public final class Schema {
   }
 
   private void settleRights(Statement statement, CatalogSnapshot before) {
-    Authority user = Authority.of(before, session);
-    RoleDescriptor owner = maker == null ? user.role() : maker;
     // Who may put an extension into a schema need not own it.
     boolean extension = statement instanceof ObjectStatement.CreateExtension;
     ChangeGuard.settle(
-        user,
-        owner,
+        session,
+        maker,
         statement,
         before,
         transaction.edit(),

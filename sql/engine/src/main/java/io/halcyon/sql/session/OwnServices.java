@@ -210,6 +210,11 @@ final class OwnServices implements DescribingServices {
   }
 
   @Override
+  public <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.as(definer(role), () -> work.apply(session.context(null)));
+  }
+
+  @Override
   public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
     return settings.as(
         definer(role), () -> settings.undoneAfter(() -> work.apply(session.context(null))));

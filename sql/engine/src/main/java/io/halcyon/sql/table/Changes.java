@@ -9,8 +9,10 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
@@ -521,6 +523,36 @@ public final class Changes {
     transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
     writer(table).delete(rows);
     count(table, Counter.DELETED, rows);
+  }
+
+  /// Has a foreign key change rows as their table's owner, whose code its defaults, checks and
+  /// trigger conditions are. A table without a recorded owner lends its expressions no privileges.
+  void asOwnerOf(TableDescriptor table, Runnable change) {
+    EvaluationContext own = context();
+    SessionContext session = own.session();
+    RoleDescriptor owner = catalog.get().owner(table.id());
+    boolean recorded = table.temporary() || owner.owns().contains(table.id());
+    if (!recorded || owner.name().equals(session.user())) {
+      change.run();
+      return;
+    }
+    try {
+      var _ =
+          session
+              .services()
+              .runAs(
+                  owner.name(),
+                  session,
+                  ofOwner -> {
+                    context = own.in(ofOwner);
+                    writers.clear();
+                    change.run();
+                    return true;
+                  });
+    } finally {
+      context = own;
+      writers.clear();
+    }
   }
 
   /// Sets columns of rows to constants.

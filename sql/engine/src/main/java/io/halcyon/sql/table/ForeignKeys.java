@@ -333,10 +333,28 @@ final class ForeignKeys {
     // It is done in the name of the child's owner, who may have made it append-only.
     Authority.ofOwner(changes.catalog(), child.id())
         .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
-    if (!changes.catalog().partitions().withTriggers(child).isEmpty()) {
+    boolean triggered = !changes.catalog().partitions().withTriggers(child).isEmpty();
+    if (triggered) {
       // One of them may keep a row as it is.
       checks.forEach(ofStatement::add);
     }
+    Runnable change = () -> change(check, found, action, chosen, replacement);
+    if (found.isEmpty() || (deletes && !triggered)) {
+      // No expression is evaluated.
+      change.run();
+    } else {
+      changes.asOwnerOf(child, change);
+    }
+  }
+
+  private void change(
+      Check check,
+      List<Supplier<Batch>> found,
+      ActionKind action,
+      List<Integer> chosen,
+      @Nullable Object @Nullable [] replacement) {
+    TableDescriptor child = check.child();
+    boolean deletes = action == ActionKind.CASCADE && replacement == null;
     for (Supplier<Batch> retained : found) {
       Batch rows = retained.get();
       if (deletes) {

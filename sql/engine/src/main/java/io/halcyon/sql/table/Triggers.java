@@ -444,7 +444,9 @@ public final class Triggers {
         pick(old, shown),
         pick(now, shown),
         transitions,
-        changes.now().cascading ? changes.catalog().owner(table.id()).name() : null);
+        changes.now().cascading
+            ? changes.catalog().callerFor(table.id(), trigger.function()).name()
+            : null);
   }
 
   private @Nullable Object call(Firing firing) {

@@ -55,6 +55,7 @@ public final class AnswerCorpus {
           "ranges",
           "exclusions",
           "materialized",
+          "owners-code",
           "domain",
           "temporary",
           "temporary-views",

@@ -80,7 +80,7 @@ class ActingTest {
         "create table own (n int); create trigger x before insert on own execute function fire()");
   }
 
-  /// What nobody owns is the first role's, who may do everything.
+  /// An object that no role lists would be the first role's, who may do everything.
   @Test
   void aUserWhoIsDroppedWhileConnectedMakesNothing() {
     owner.run("create user gone; grant create on schema public to public");

@@ -57,7 +57,8 @@ class IncrementalCatalogPropertyTest {
     for (int i = 0; i < 250; i++) {
       String sql = RandomDdl.next(random);
       CatalogSnapshot before = admin.engine.catalog();
-      if (!succeeds(() -> (random.nextInt(4) == 0 ? user : admin).run(sql))) {
+      boolean plain = random.nextInt(4) == 0;
+      if (!succeeds(() -> (plain ? user : admin).run(sql))) {
         continue;
       }
       CatalogSnapshot after = admin.engine.catalog();
@@ -66,6 +67,13 @@ class IncrementalCatalogPropertyTest {
           .as(sql)
           .isEqualTo(FullScans.differences(before, after));
       assertThat(FullScans.outdatesStoredResults(before, after)).as(sql).isFalse();
+      assertThat(after.all())
+          .as("what the first role gains by %s", sql)
+          .filteredOn(each -> after.owner(each.id()).id() == RoleDescriptor.FIRST.id())
+          .allMatch(each ->
+              before.find(each.id()) == null
+                  ? !plain
+                  : before.owner(each.id()).id() == RoleDescriptor.FIRST.id());
       List<Relation> relations = FullScans.all(after, Relation.class).toList();
       assertThat(FullScans.names(Lists.map(relations, Relation::id), after))
           .as(sql)

@@ -319,14 +319,64 @@ public final class CatalogSnapshot {
     return known;
   }
 
-  /// Returns the owner of an object. What nobody owns is the first role's.
+  /// Returns a role with what it has of an object, which for a temporary one the stored role does
+  /// not list. The result must not be stored.
+  public RoleDescriptor grantee(RoleDescriptor role, int object) {
+    SchemaDescriptor schema = temporarySchemaOf(object);
+    if (schema == null) {
+      return role;
+    }
+    for (Grant grant : schema.accessTo(object).grants()) {
+      if (grant.role() == role.id()) {
+        return role.with(grant);
+      }
+    }
+    return role.with(Grant.none(role.id(), object));
+  }
+
+  /// Returns all roles as {@linkplain #grantee grantees} of an object.
+  public Collection<RoleDescriptor> grantees(int object) {
+    return temporarySchemaOf(object) == null
+        ? roles()
+        : roles().stream().map(role -> grantee(role, object)).toList();
+  }
+
+  /// Returns the temporary schema if a relation is in it; else null.
+  public @Nullable SchemaDescriptor temporarySchemaOf(int object) {
+    return find(SchemaDescriptor.TEMPORARY.id()) instanceof SchemaDescriptor schema
+            && find(object) instanceof Relation relation
+            && relation.schema() == schema.id()
+        ? schema
+        : null;
+  }
+
+  /// Returns the owner of an object, as a {@linkplain #grantee grantee}.
+  ///
+  /// The first role's ownership of stored objects is not recorded, so it has all that no other role
+  /// lists. A temporary object whose owner has been dropped has {@link #everybody} in its place.
   public RoleDescriptor owner(int object) {
-    for (RoleDescriptor role : roles()) {
+    for (RoleDescriptor role : grantees(object)) {
       if (role.owns().contains(object)) {
         return role;
       }
     }
-    return (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
+    return temporarySchemaOf(object) != null
+        ? everybody()
+        : (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
+  }
+
+  /// Returns the role as which a table calls a function when it does so for its owner.
+  ///
+  /// Releases up to 0.2.0 recorded no owner for a table that was restored by itself, and such a
+  /// table cannot be told from one of the first role. So a table without a recorded owner lends no
+  /// privileges to a plain role's function, which runs as that role.
+  public RoleDescriptor callerFor(int table, int function) {
+    RoleDescriptor owner = owner(table);
+    if (owner.id() != RoleDescriptor.FIRST.id() || owner.owns().contains(table)) {
+      return owner;
+    }
+    RoleDescriptor author = owner(function);
+    return author.is(RoleDescriptor.Attribute.SUPERUSER) ? owner : author;
   }
 
   /// Returns the name of a schema that is there.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.sql.type.RowTypeOids;
 import java.util.List;
@@ -10,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param database id of the one that it is in
 /// @param extensions names of those that `CREATE EXTENSION` has put into it
+/// @param access to each relation of the temporary schema; empty in any other
 public record SchemaDescriptor(
     int id,
     int database,
     String name,
     @Nullable String comment,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> extensions)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> extensions,
+    @JsonIgnore IdMap<TemporaryAccess> access)
     implements Descriptor {
   /// The schema that a database begins with.
   public static final String PUBLIC_NAME = "public";
@@ -31,6 +34,12 @@ public record SchemaDescriptor(
     // Schemas that were stored before there were databases name none.
     database = database == 0 ? DatabaseDescriptor.FIRST_ID : database;
     extensions = List.copyOf(Objects.requireNonNullElse(extensions, List.of()));
+    access = Objects.requireNonNullElse(access, IdMap.empty());
+  }
+
+  public SchemaDescriptor(
+      int id, int database, String name, @Nullable String comment, List<String> extensions) {
+    this(id, database, name, comment, extensions, IdMap.empty());
   }
 
   public SchemaDescriptor(int id, int database, String name, @Nullable String comment) {
@@ -39,6 +48,20 @@ public record SchemaDescriptor(
 
   public SchemaDescriptor withExtensions(List<String> others) {
     return new SchemaDescriptor(id, database, name, comment, others);
+  }
+
+  public TemporaryAccess accessTo(int relation) {
+    return access.getOrDefault(relation, TemporaryAccess.NONE);
+  }
+
+  /// @param other null to forget a relation
+  public SchemaDescriptor withAccess(int relation, @Nullable TemporaryAccess other) {
+    return new SchemaDescriptor(
+        id, database, name, comment, extensions, access.with(relation, other));
+  }
+
+  public SchemaDescriptor withGrants(int relation, List<Grant> grants) {
+    return withAccess(relation, new TemporaryAccess(accessTo(relation).shared(), grants));
   }
 
   /// Returns the schema that a database begins with.

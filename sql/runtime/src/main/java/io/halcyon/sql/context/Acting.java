@@ -15,7 +15,7 @@ public record Acting(String user, String sessionUser, Reason reason, String logi
     LOGIN,
     /// `SET ROLE` or `SET SESSION AUTHORIZATION`: for as long as the login is allowed to.
     ROLE,
-    /// It is in the body of a `SECURITY DEFINER` function.
+    /// It is in the body of a `SECURITY DEFINER` function, or works for a relation's owner.
     DEFINER
   }
 

@@ -35,6 +35,13 @@ public interface SessionServices {
     return null;
   }
 
+  /// Does a part of the statement with a role's rights.
+  ///
+  /// @param own the statement's context, which stays if there is no session: no function runs then
+  default <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
+    return work.apply(own);
+  }
+
   /// Runs a role's code with its rights, and undoes what that sets.
   ///
   /// @param own the statement's context, which stays if there is no session: no function runs then
