@@ -255,19 +255,22 @@ public final class Authority {
     }
   }
 
-  /// Like {@link #requireColumns}, with the schema that the relation is in.
-  public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
-    if (catalog.find(relation) instanceof Relation found) {
+  /// @throws SqlError 42501 if the user may not name what is in a relation's schema
+  public void requireSchemaOf(int relation) {
+    if (!everything && catalog.find(relation) instanceof Relation found) {
       require(Privilege.USAGE, found.schema());
     }
+  }
+
+  /// Like {@link #requireColumns}, with the schema that the relation is in.
+  public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
+    requireSchemaOf(relation);
     requireColumns(privilege, relation, columns);
   }
 
   /// Like {@link #require}, with the schema that a relation is in.
   public void requireOn(Privilege privilege, int relation) {
-    if (catalog.find(relation) instanceof Relation found) {
-      require(Privilege.USAGE, found.schema());
-    }
+    requireSchemaOf(relation);
     require(privilege, relation);
   }
 

@@ -164,7 +164,7 @@ public final class ChangeGuard {
     }
   }
 
-  /// What looks at rows of others, then or later, needs their consent.
+  /// Requires what it takes to refer to the relations of others.
   private static void requireReferences(
       Authority authority, @Nullable Descriptor old, Descriptor now, Set<Integer> made) {
     if (now instanceof TableDescriptor table) {
@@ -183,9 +183,10 @@ public final class ChangeGuard {
     }
     if (now instanceof Relation relation) {
       List<Integer> known = old instanceof Relation before ? before.uses() : List.of();
+      // Privileges on the relations themselves are checked whenever it is read.
       relation.uses().stream()
           .filter(used -> !known.contains(used) && !made.contains(used))
-          .forEach(used -> authority.requireOn(Privilege.SELECT, used, List.of()));
+          .forEach(authority::requireSchemaOf);
     }
   }
 }

@@ -131,7 +131,7 @@ class OwnersCodeTest {
         set role ann;
         create table late (n int);
         create constraint trigger t after insert on late initially deferred for each row execute function who();
-        create function writes() returns void language sql security definer as 'insert into late values (1)';
+        create function writes() returns void language sql security definer set search_path = public as 'insert into late values (1)';
         %s create materialized view shown as select f(); %s
         reset role
         """

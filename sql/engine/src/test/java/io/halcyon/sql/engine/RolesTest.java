@@ -162,7 +162,8 @@ class RolesTest {
     denied("select * from notes, orders");
 
     owner.run("grant create on schema public to alice");
-    denied("create view mine as select * from orders");
+    alice.run("create view mine as select * from orders");
+    denied("select * from mine");
   }
 
   @ParameterizedTest
