@@ -5,6 +5,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.sql.role.PasswordHashes;
 import io.halcyon.sql.role.ScramVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +80,13 @@ final class UsersCommand implements Callable<Integer> {
           throw options.wrong(
               file + " must hold a password of 1 to " + PASSWORD_BYTES_MAX + " bytes");
         }
-        users.put(file.getFileName().toString(), ScramVerifier.of(password));
+        users.put(
+            file.getFileName().toString(),
+            ScramVerifier.ofPasswordOrVerifier(password)
+                .orElseThrow(() ->
+                    options.wrong(
+                        "%s holds %s: put the password itself there"
+                            .formatted(file, PasswordHashes.describeUnsupported(password)))));
       }
     }
     return users;

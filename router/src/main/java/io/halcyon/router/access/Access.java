@@ -16,6 +16,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.privilege.KeyRights;
+import io.halcyon.sql.role.PasswordHashes;
 import io.halcyon.sql.role.ScramVerifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -224,12 +225,30 @@ public final class Access {
 
   /// Admits a user with his password.
   ///
+  /// Releases up to 0.2.0 took an MD5 hash from a dump for the password itself. Such a role is
+  /// refused both with the hash and with the real password, and told how to repair that.
+  ///
   /// @throws SqlError if it is wrong, or he may not log in
   public Caller admit(Login login, String from) {
-    if (!matches(login, recent().catalog()) && !matches(login, now().catalog())) {
-      throw wrongPassword(login.user());
+    String user = login.user();
+    if (PasswordHashes.isHash(login.password())) {
+      throw needsNewPassword(user, "a password hash is not a password");
     }
-    return admit(login.user(), from);
+    if (!matches(login, recent().catalog()) && !matches(login, now().catalog())) {
+      throw verifier(user, recent().catalog()).matches(PasswordHashes.md5(user, login.password()))
+          ? needsNewPassword(user, "the password was imported as an MD5 hash")
+          : wrongPassword(user);
+    }
+    return admit(user, from);
+  }
+
+  private static SqlError needsNewPassword(String user, String why) {
+    return refused(
+        user,
+        INVALID_PASSWORD,
+        ("password authentication failed for user \"%s\": %s; have an administrator set the"
+                + " password with ALTER ROLE")
+            .formatted(user, why));
   }
 
   private boolean matches(Login login, CatalogSnapshot catalog) {

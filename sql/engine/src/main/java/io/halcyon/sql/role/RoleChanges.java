@@ -19,6 +19,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Skips;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.text.TextFormats;
@@ -28,6 +29,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -205,7 +207,7 @@ public final class RoleChanges {
       } else if (option.value() instanceof Option.Text(String time) && name.equals("valid until")) {
         validUntil = (Long) TextFormats.read(Types.TIMESTAMPTZ, -1, time, session);
       } else if (name.equals("password")) {
-        password = verifier(option.value());
+        password = verifier(role, option.value());
       } else if (option.value() instanceof Option.Numeral(String limit)
           && name.equals("connection limit")) {
         connections = limit(limit, "connection");
@@ -240,11 +242,27 @@ public final class RoleChanges {
   }
 
   /// Takes a password, or what `\password` of psql has made of one.
-  private static @Nullable String verifier(Option.@Nullable Value value) {
+  ///
+  /// An unsupported hash leaves the role without a password. It is no error, since `pg_dumpall`
+  /// sets all other attributes of the role in the same statement.
+  private @Nullable String verifier(RoleDescriptor role, Option.@Nullable Value value) {
     if (!(value instanceof Option.Text(String text)) || text.isEmpty()) {
       return null;
     }
-    return ScramVerifier.parse(text).orElseGet(() -> ScramVerifier.of(text)).text();
+    Optional<ScramVerifier> verifier = ScramVerifier.ofPasswordOrVerifier(text);
+    if (verifier.isEmpty()) {
+      String message =
+          "role \"%s\" now has no password: %s cannot be used as one"
+              .formatted(role.name(), PasswordHashes.describeUnsupported(text));
+      session
+          .services()
+          .notice(
+              new SqlError(SqlState.WARNING, message)
+                  .withHint(
+                      "Set the password itself with ALTER ROLE %s PASSWORD '...', or with \\password in psql."
+                          .formatted(QuotedName.of(role.name()))));
+    }
+    return verifier.map(ScramVerifier::text).orElse(null);
   }
 
   private void members(RoleDescriptor role, List<Option> options) {

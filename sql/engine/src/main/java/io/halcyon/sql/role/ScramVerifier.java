@@ -51,6 +51,12 @@ public final class ScramVerifier {
         iterations, salt, storedKey, ScramFunctions.serverKey(MECHANISM, salted));
   }
 
+  /// Takes what a user sets as a password; empty if that is a hash that is not supported.
+  public static Optional<ScramVerifier> ofPasswordOrVerifier(String text) {
+    return parse(text)
+        .or(() -> PasswordHashes.isHash(text) ? Optional.empty() : Optional.of(of(text)));
+  }
+
   /// Reads a verifier; empty if the text is none, and so perhaps a password.
   public static Optional<ScramVerifier> parse(String text) {
     Matcher parts = TEXT.matcher(text);

@@ -374,6 +374,34 @@ class RolesTest {
     assertThat(verifier.matches("Secret")).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "md50123456789abcdef0123456789abcdef",
+        "SCRAM-SHA-256$2000000:c2FsdA==$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
+            + ":AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
+      })
+  void anUnsupportedHashFromADumpLeavesARoleWithoutAPassword(String hash) {
+    SessionRunner session = new SessionRunner(owner.storage);
+
+    session.run("alter role alice with createdb login password '" + hash + "'");
+
+    assertThat(
+            session.run("select rolcreatedb, rolpassword from pg_authid where rolname = 'alice'"))
+        .containsExactly("t,NULL");
+    assertThat(session.notices)
+        .singleElement()
+        .asString()
+        .startsWith("WARNING: role \"alice\" now has no password")
+        .doesNotContain(hash);
+  }
+
+  @Test
+  void aPasswordMayBeginLikeAHash() {
+    assertThat(ScramVerifier.ofPasswordOrVerifier("md5 is broken"))
+        .hasValueSatisfying(verifier -> assertThat(verifier.matches("md5 is broken")).isTrue());
+  }
+
   @Test
   void ownersGiveWhatTheyHaveToRolesTheyAreMembersOf() {
     owner.run("create schema shop");
