@@ -2,15 +2,20 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.settings.SettingValues;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /// What a client asks for in its first message.
 record StartupParameters(Map<String, String> asked) {
   private static final int VERSION_3 = 3;
+  private static final Set<String> NOT_SETTINGS =
+      Set.of("user", "database", "options", "replication");
   private static final Pattern NO = Pattern.compile("(?i)0|off?|no?|f|fa|fal|fals|false");
 
   /// Reads the rest of the message, and tells the client what of its protocol is not spoken here.
@@ -23,7 +28,7 @@ record StartupParameters(Map<String, String> asked) {
           "unsupported frontend protocol %d.%d: server supports 3.0"
               .formatted(version >>> 16, version & 0xFFFF));
     }
-    Map<String, String> asked = new HashMap<>();
+    Map<String, String> asked = new LinkedHashMap<>();
     int unknown = 0;
     StringBuilder names = new StringBuilder();
     for (String name = message.text(); !name.isEmpty(); name = message.text()) {
@@ -58,22 +63,29 @@ record StartupParameters(Map<String, String> asked) {
     return asked.getOrDefault("database", user());
   }
 
-  /// Returns the settings that the session is to begin with.
+  /// Returns the settings that the session is to begin with. As in PostgreSQL, those in `options`
+  /// are applied first, so that a named parameter takes precedence.
   ///
   /// @throws SqlError if it is to be one for replication
   Map<String, String> settings() {
     if (!NO.matcher(asked.getOrDefault("replication", "off")).matches()) {
       throw SqlError.unsupported("the replication protocol");
     }
-    Map<String, String> wanted = new HashMap<>(asked);
-    wanted.keySet().removeAll(Set.of("user", "database", "options", "replication"));
-    wanted.putAll(options(asked.getOrDefault("options", "")));
+    Map<String, String> wanted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    BiConsumer<String, String> set =
+        (name, value) ->
+            wanted.merge(name, value, (first, next) -> SettingValues.setTwice(name, first, next));
+    options(asked.getOrDefault("options", ""), set);
+    asked.forEach((name, value) -> {
+      if (!NOT_SETTINGS.contains(name)) {
+        set.accept(name, value);
+      }
+    });
     return wanted;
   }
 
   /// Takes `-c name=value` and `--name=value` apart.
-  private static Map<String, String> options(String text) {
-    Map<String, String> options = new HashMap<>();
+  private static void options(String text, BiConsumer<String, String> set) {
     String[] words = text.strip().split("(?<!\\\\)\\s+");
     for (int i = 0; i < words.length; i++) {
       String word = words[i];
@@ -87,9 +99,8 @@ record StartupParameters(Map<String, String> asked) {
       int equals = word.indexOf('=');
       if (equals > 0) {
         String value = word.substring(equals + 1).replaceAll("\\\\(.)", "$1");
-        options.put(word.substring(0, equals).replace('-', '_'), value);
+        set.accept(word.substring(0, equals).replace('-', '_'), value);
       }
     }
-    return options;
   }
 }

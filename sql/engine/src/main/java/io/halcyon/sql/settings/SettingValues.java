@@ -218,6 +218,14 @@ public final class SettingValues {
         : OVERRIDES.getOrDefault(definition.name(), definition.initial());
   }
 
+  /// Returns the text that has the effect of setting two, one after the other. The second wins, but
+  /// a `DateStyle` may name only the format or only the order.
+  public static String setTwice(String name, String first, String second) {
+    return name.equalsIgnoreCase("datestyle")
+        ? dateStyle(second, dateStyle(first, Objects.requireNonNull(defaultOf(name))))
+        : second;
+  }
+
   /// Returns a value as it is kept.
   ///
   /// @param name in small letters
