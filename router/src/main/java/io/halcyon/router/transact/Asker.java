@@ -79,7 +79,7 @@ final class Asker {
   }
 
   void rollback() {
-    var _ = onStrand(() -> driver.end(rolledBack()));
+    runOnStrand(() -> driver.abandon(rolledBack()));
   }
 
   <T> T onStrand(Supplier<T> task) {

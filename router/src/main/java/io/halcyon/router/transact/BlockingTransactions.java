@@ -214,11 +214,7 @@ public final class BlockingTransactions {
         }
       }
     } finally {
-      driver
-          .strand()
-          .execute(() -> {
-            var _ = driver.end(Asker.rolledBack());
-          });
+      driver.strand().execute(() -> driver.abandon(Asker.rolledBack()));
     }
   }
 

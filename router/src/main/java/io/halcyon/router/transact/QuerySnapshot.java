@@ -68,6 +68,11 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     this.bornMillis = transactions.millis();
   }
 
+  /// Returns the session of SQL that has begun it; 0 for none.
+  int session() {
+    return session;
+  }
+
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
     pinned = true;

@@ -76,6 +76,8 @@ final class TransactionDriver {
   private @Nullable Failure ended;
   // Why nobody waits for the commit under way.
   private @Nullable Failure deserted;
+  // Why nobody will say another statement.
+  private @Nullable Failure abandoned;
   private boolean gone;
   private volatile boolean nameless;
   private @Nullable TrafficMeter meter;
@@ -283,6 +285,13 @@ final class TransactionDriver {
     return true;
   }
 
+  /// Ends the transaction for an owner that will not use it again. A commit that may have happened
+  /// goes on, and if it is refused the transaction is rolled back: nobody would restart it.
+  void abandon(Failure why) {
+    abandoned = why;
+    var _ = end(why);
+  }
+
   /// Lets the commit under way go on as long as it need not wait for a lock. If it must, the
   /// transaction ends without effect, and the commit is answered with `why`.
   void desert(Failure why) {
@@ -329,6 +338,8 @@ final class TransactionDriver {
     if (coordinator.finished()) {
       watch.finished(nanos());
       leave();
+    } else if (abandoned != null && !coordinator.decisionOpen()) {
+      var _ = end(abandoned);
     }
   }
 

@@ -302,6 +302,20 @@ public final class Transactions {
     return List.copyOf(open.values());
   }
 
+  /// Ends whatever a session of SQL has begun and not ended, however that session has ended.
+  public void sessionClosed(int session) {
+    for (QuerySnapshot query : queries) {
+      if (query.session() == session) {
+        query.rollback();
+      }
+    }
+    for (TransactionDriver driver : open.values()) {
+      if (driver.origin().session() == session) {
+        driver.strand().execute(() -> driver.abandon(Asker.rolledBack()));
+      }
+    }
+  }
+
   void left(TransactionDriver driver, long buffered) {
     free(buffered);
     open.remove(driver.coordinator().id().owner(), driver);

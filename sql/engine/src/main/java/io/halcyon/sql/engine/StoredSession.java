@@ -643,9 +643,12 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void close() {
-    temporary.clear();
-    over();
-    notifications().close();
-    services.locks().close();
+    try {
+      temporary.clear();
+      over();
+    } finally {
+      notifications().close();
+      services.locks().close();
+    }
   }
 }

@@ -549,10 +549,13 @@ public final class SqlSession implements AutoCloseable {
 
   @Override
   public void close() {
-    named.close();
-    statistics.sessionEnded();
-    cursors.close(null);
-    engine.close();
-    settings.memory().close();
+    try {
+      named.close();
+      statistics.sessionEnded();
+      cursors.close(null);
+    } finally {
+      settings.memory().close();
+      engine.close();
+    }
   }
 }
