@@ -26,8 +26,8 @@ final class NumericMoments implements Accumulator {
     Numeric value =
         argument instanceof Numeric numeric ? numeric : Numeric.of(((Number) argument).longValue());
     count++;
-    sum = NumericArithmetic.add(sum, value);
-    squares = NumericArithmetic.add(squares, NumericArithmetic.multiply(value, value));
+    sum = NumericArithmetic.addUnchecked(sum, value);
+    squares = NumericArithmetic.addUnchecked(squares, NumericArithmetic.squareUnchecked(value));
   }
 
   @Override
@@ -38,8 +38,8 @@ final class NumericMoments implements Accumulator {
   @Override
   public void absorb(@Nullable Object[] partial) {
     count += (Long) Objects.requireNonNull(partial[0]);
-    sum = NumericArithmetic.add(sum, (Numeric) Objects.requireNonNull(partial[1]));
-    squares = NumericArithmetic.add(squares, (Numeric) Objects.requireNonNull(partial[2]));
+    sum = NumericArithmetic.addUnchecked(sum, (Numeric) Objects.requireNonNull(partial[1]));
+    squares = NumericArithmetic.addUnchecked(squares, (Numeric) Objects.requireNonNull(partial[2]));
   }
 
   @Override

@@ -38,7 +38,7 @@ final class NumericSum implements Accumulator {
   private void include(@Nullable Object argument) {
     if (argument instanceof Numeric value) {
       count++;
-      sum = NumericArithmetic.add(sum, value);
+      sum = NumericArithmetic.addUnchecked(sum, value);
     }
   }
 
@@ -50,7 +50,7 @@ final class NumericSum implements Accumulator {
   @Override
   public void absorb(@Nullable Object[] partial) {
     count += (Long) Objects.requireNonNull(partial[0]);
-    sum = NumericArithmetic.add(sum, (Numeric) Objects.requireNonNull(partial[1]));
+    sum = NumericArithmetic.addUnchecked(sum, (Numeric) Objects.requireNonNull(partial[1]));
   }
 
   @Override
@@ -58,6 +58,8 @@ final class NumericSum implements Accumulator {
     if (count == 0) {
       return null;
     }
-    return average ? NumericArithmetic.divide(sum, Numeric.of(count)) : sum;
+    return average
+        ? NumericArithmetic.divide(sum, Numeric.of(count))
+        : NumericArithmetic.checked(sum);
   }
 }

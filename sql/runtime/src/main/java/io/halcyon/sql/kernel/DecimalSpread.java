@@ -1,9 +1,9 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.numeric.DecimalMath;
 import io.halcyon.sql.numeric.Decimals;
 import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.math.RoundingMode;
 
 /// Variance and standard deviation from the count, the sum and the sum of squares.
@@ -23,11 +23,6 @@ public final class DecimalSpread {
     BigDecimal divisor = n.multiply(sample ? n.subtract(BigDecimal.ONE) : n);
     int scale = Decimals.divisionScale(numerator, divisor);
     BigDecimal variance = numerator.divide(divisor, scale, RoundingMode.HALF_UP);
-    if (!deviation) {
-      return Numeric.of(variance);
-    }
-    int digits = Math.max(variance.precision() - variance.scale(), 0) / 2 + scale + 10;
-    BigDecimal root = variance.sqrt(new MathContext(digits, RoundingMode.HALF_UP));
-    return Numeric.of(Decimals.rounded(root, scale));
+    return Numeric.of(Decimals.checked(deviation ? DecimalMath.sqrt(variance, scale) : variance));
   }
 }

@@ -195,7 +195,9 @@ final class FloatFunctions {
     if (rising ? operand >= high : operand <= high) {
       return IntegerFunctions.toInt(count + 1L);
     }
-    double share = rising ? (operand - low) / (high - low) : (low - operand) / (low - high);
+    // Halves, where the distance of the bounds overflows.
+    double unit = Double.isInfinite(high - low) ? 0.5 : 1;
+    double share = (operand * unit - low * unit) / (high * unit - low * unit);
     return (int) Math.min((long) (count * share), count - 1L) + 1;
   }
 

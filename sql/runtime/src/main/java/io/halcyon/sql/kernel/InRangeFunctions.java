@@ -96,7 +96,7 @@ final class InRangeFunctions {
     if (offset.isNan() || offset.signum() < 0) {
       throw invalidOffset();
     }
-    Numeric bound = NumericArithmetic.add(base, sub ? offset.negate() : offset);
+    Numeric bound = NumericArithmetic.addUnchecked(base, sub ? offset.negate() : offset);
     if (bound.isNan() && !base.isNan() && !val.isNan()) {
       return true;
     }

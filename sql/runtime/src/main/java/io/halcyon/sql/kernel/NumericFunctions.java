@@ -7,6 +7,7 @@ import io.halcyon.sql.numeric.Decimals;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.numeric.NumericArithmetic;
 import io.halcyon.sql.text.scalar.FloatText;
+import io.halcyon.sql.text.scalar.NumericText;
 import io.halcyon.sql.type.NumericModifier;
 import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
@@ -16,7 +17,6 @@ import java.math.RoundingMode;
 
 /// Functions and casts of `numeric`.
 final class NumericFunctions {
-  private static final int DISPLAY_SCALE_MAX = 2000;
   private static final int FACTORIAL_MAX = 32_177;
 
   private NumericFunctions() {}
@@ -66,7 +66,7 @@ final class NumericFunctions {
     if (!value.isFinite()) {
       return value;
     }
-    int scale = Math.max(-DISPLAY_SCALE_MAX, Math.min(DISPLAY_SCALE_MAX, wanted));
+    int scale = Math.clamp(wanted, -NumericText.WHOLE_DIGITS_MAX - 1, NumericText.SCALE_MAX);
     BigDecimal rounded = value.decimal().setScale(scale, mode);
     return Numeric.of(Decimals.checked(rounded));
   }
@@ -282,7 +282,7 @@ final class NumericFunctions {
           SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "factorial of a negative number is undefined");
     }
     if (n > FACTORIAL_MAX) {
-      throw io.halcyon.sql.text.scalar.NumericText.overflow();
+      throw NumericText.overflow();
     }
     BigInteger product = BigInteger.ONE;
     for (long i = 2; i <= n; i++) {

@@ -113,7 +113,7 @@ final class SeriesFunctions {
                 : value;
     return series(
         within.apply(start),
-        value -> within.apply(NumericArithmetic.add(Objects.requireNonNull(value), step)));
+        value -> within.apply(NumericArithmetic.addUnchecked(Objects.requireNonNull(value), step)));
   }
 
   private static void requireFinite(Numeric value, String what) {

@@ -19,13 +19,14 @@ public final class DecimalMath {
   private DecimalMath() {}
 
   public static BigDecimal sqrt(BigDecimal value) {
-    int scale = Decimals.rootScale(value);
-    if (value.signum() == 0) {
-      return BigDecimal.ZERO.setScale(scale);
-    }
-    int digits = Math.max(value.precision() - value.scale(), 0) / 2 + 1 + scale + GUARD_DIGITS;
-    BigDecimal root = value.sqrt(new MathContext(digits, RoundingMode.HALF_UP));
-    return Decimals.rounded(root, scale);
+    return sqrt(value, Decimals.rootScale(value));
+  }
+
+  /// Returns the square root, correctly rounded to a scale.
+  public static BigDecimal sqrt(BigDecimal value, int scale) {
+    // One more digit of the truncated root decides the rounding exactly.
+    BigInteger truncated = value.scaleByPowerOfTen(2 * (scale + 1)).toBigInteger().sqrt();
+    return Decimals.rounded(new BigDecimal(truncated, scale + 1), scale);
   }
 
   public static BigDecimal exp(BigDecimal value) {
@@ -100,7 +101,8 @@ public final class DecimalMath {
     int roots = 0;
     while (reduced.compareTo(new BigDecimal("0.9")) < 0
         || reduced.compareTo(new BigDecimal("1.1")) > 0) {
-      reduced = reduced.sqrt(context);
+      int wholeDigits = (reduced.precision() - reduced.scale()) / 2;
+      reduced = sqrt(reduced, context.getPrecision() - wholeDigits);
       roots++;
     }
     BigDecimal quotient =

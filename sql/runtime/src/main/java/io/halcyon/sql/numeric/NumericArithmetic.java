@@ -11,12 +11,35 @@ public final class NumericArithmetic {
 
   public static Numeric add(Numeric a, Numeric b) {
     Numeric sum = a.compactSum(b);
+    return sum == null ? checked(addLarge(a, b)) : sum;
+  }
+
+  /// Adds without the limits of the type, for an intermediate result.
+  public static Numeric addUnchecked(Numeric a, Numeric b) {
+    Numeric sum = a.compactSum(b);
     return sum == null ? addLarge(a, b) : sum;
+  }
+
+  /// Squares without the limits of the type, for an intermediate result.
+  public static Numeric squareUnchecked(Numeric a) {
+    Numeric square = a.compactProduct(a);
+    if (square != null) {
+      return square;
+    }
+    return a.isFinite() ? Numeric.of(a.decimal().pow(2)) : multiplyLarge(a, a);
+  }
+
+  /// Requires that a result is within the limits of the type.
+  public static Numeric checked(Numeric value) {
+    if (value.isFinite()) {
+      var _ = Decimals.checked(value.decimal());
+    }
+    return value;
   }
 
   private static Numeric addLarge(Numeric a, Numeric b) {
     if (a.isFinite() && b.isFinite()) {
-      return Numeric.of(Decimals.checked(a.decimal().add(b.decimal())));
+      return Numeric.of(a.decimal().add(b.decimal()));
     }
     if (a.isNan() || b.isNan() || (a.isInfinite() && b.isInfinite() && a.signum() != b.signum())) {
       return Numeric.NAN;
@@ -93,7 +116,7 @@ public final class NumericArithmetic {
   public static Numeric divideToInteger(Numeric a, Numeric b) {
     if (a.isFinite() && b.isFinite()) {
       requireNotZero(b);
-      return Numeric.of(a.decimal().divide(b.decimal(), 0, RoundingMode.DOWN));
+      return Numeric.of(Decimals.checked(a.decimal().divide(b.decimal(), 0, RoundingMode.DOWN)));
     }
     return divide(a, b);
   }

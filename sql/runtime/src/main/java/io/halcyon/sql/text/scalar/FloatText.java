@@ -76,7 +76,7 @@ public final class FloatText {
 
   private static @org.jspecify.annotations.Nullable Double special(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
-      case "nan" -> Double.NaN;
+      case "nan", "+nan", "-nan" -> Double.NaN;
       case "infinity", "inf", "+infinity", "+inf" -> Double.POSITIVE_INFINITY;
       case "-infinity", "-inf" -> Double.NEGATIVE_INFINITY;
       default -> null;

@@ -56,9 +56,7 @@ public final class NumericText {
       throw overflow();
     }
     if (value.scale() > SCALE_MAX) {
-      if (mark < 0 || value.signum() != 0) {
-        throw overflow();
-      }
+      throw overflow();
     }
     return value.scale() < 0 ? value.setScale(0) : value;
   }
