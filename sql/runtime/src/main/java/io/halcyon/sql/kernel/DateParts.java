@@ -57,7 +57,7 @@ final class DateParts {
     return switch (unit) {
       case "epoch" -> {
         long utc = local - (offset == null ? 0 : offset * Calendar.MICROS_PER_SECOND);
-        yield scaled(Math.addExact(utc, Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND), 6);
+        yield NumericArithmetic.add(scaled(utc, 6), Numeric.of(Calendar.EPOCH_SECONDS));
       }
       case "julian", "jd", "j" -> julian(date, time);
       default -> zonePart(unit, offset, typeName);

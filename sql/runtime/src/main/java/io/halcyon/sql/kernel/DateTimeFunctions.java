@@ -105,15 +105,18 @@ final class DateTimeFunctions {
     table.twoIn(
         "timestamptz_age",
         (Long a, Long b, SessionContext session) ->
-            Timestamps.age(
-                Timestamps.toLocal(a, session.zone()), Timestamps.toLocal(b, session.zone())));
+            Timestamps.age(local(a, session), local(b, session)));
     table.oneIn(
         "age(timestamp without time zone)",
         (Long a, SessionContext session) -> Timestamps.age(today(session), a));
     table.oneIn(
         "age(timestamp with time zone)",
-        (Long a, SessionContext session) ->
-            Timestamps.age(today(session), Timestamps.toLocal(a, session.zone())));
+        (Long a, SessionContext session) -> Timestamps.age(today(session), local(a, session)));
+  }
+
+  /// Returns the local time of a moment, which may be hours outside the range of timestamps.
+  private static long local(long utc, SessionContext session) {
+    return Calendar.isFinite(utc) ? Calendar.toLocal(utc, session.zone()) : utc;
   }
 
   private static long today(SessionContext session) {
@@ -135,13 +138,13 @@ final class DateTimeFunctions {
     table.oneIn(
         "timestamptz_date",
         (Long a, SessionContext session) ->
-            Timestamps.toDate(Timestamps.toLocal(a, session.zone())));
+            Calendar.isFinite(a)
+                ? checkedDate(Calendar.day(local(a, session)))
+                : Timestamps.toDate(a));
     table.oneIn(
         "timestamptz_time",
         (Long a, SessionContext session) ->
-            Calendar.isFinite(a)
-                ? Calendar.timeOfDay(Timestamps.toLocal(a, session.zone()))
-                : null);
+            Calendar.isFinite(a) ? Calendar.timeOfDay(local(a, session)) : null);
     table.twoIn(
         "timestamptz_pl_interval",
         (Long a, Interval b, SessionContext session) -> Timestamps.addZoned(a, b, session.zone()));
@@ -169,15 +172,13 @@ final class DateTimeFunctions {
     table.two(
         "timestamp_part",
         (String unit, Long a) ->
-            FloatParts.of(
-                unit,
-                DateParts.ofTimestamp(unit, a, null, "timestamp without time zone"),
-                Calendar.timeOfDay(a)));
+            FloatParts.ofTimestamp(
+                unit, DateParts.ofTimestamp(unit, a, null, "timestamp without time zone"), a));
     table.twoIn("extract_timestamptz", DateTimeFunctions::zonedPart);
     table.twoIn(
         "timestamptz_part",
         (String unit, Long a, SessionContext session) ->
-            FloatParts.of(unit, zonedPart(unit, a, session), Calendar.timeOfDay(a)));
+            FloatParts.ofTimestamp(unit, zonedPart(unit, a, session), local(a, session)));
     table.two("extract_date", (String unit, Integer a) -> DateParts.ofDate(unit, a));
     table.two(
         "date_part(text, date)",
@@ -249,7 +250,7 @@ final class DateTimeFunctions {
         hour >= 0
             && minute >= 0
             && minute <= 59
-            && second >= 0
+            && micros >= 0
             && micros <= 60 * Calendar.MICROS_PER_SECOND;
     long time =
         hour * Calendar.MICROS_PER_HOUR + minute * Calendar.MICROS_PER_MINUTE + (long) micros;

@@ -29,10 +29,12 @@ final class DateTrunc {
   }
 
   static long timestamp(String written, long local, String typeName) {
-    if (!Calendar.isFinite(local)) {
-      return local;
-    }
-    IntervalUnits unit = unit(written, typeName);
+    return Calendar.isFinite(local)
+        ? Timestamps.checked(truncatedLocal(unit(written, typeName), local))
+        : local;
+  }
+
+  private static long truncatedLocal(IntervalUnits unit, long local) {
     long day = Calendar.day(local) * Calendar.MICROS_PER_DAY;
     long time = Calendar.timeOfDay(local);
     return switch (unit) {
@@ -43,9 +45,8 @@ final class DateTrunc {
       case HOUR -> local - time % Calendar.MICROS_PER_HOUR;
       case DAY -> day;
       default ->
-          Timestamps.checked(
-              Calendar.days(truncated(unit, Calendar.date(Calendar.day(local))))
-                  * Calendar.MICROS_PER_DAY);
+          Calendar.days(truncated(unit, Calendar.date(Calendar.day(local))))
+              * Calendar.MICROS_PER_DAY;
     };
   }
 
@@ -70,7 +71,7 @@ final class DateTrunc {
     }
     IntervalUnits unit = unit(written, "timestamp with time zone");
     long local = Calendar.toLocal(utc, zone);
-    long truncated = timestamp(written, local, "timestamp with time zone");
+    long truncated = truncatedLocal(unit, local);
     boolean redo =
         switch (unit) {
           case MICROSECOND, MILLISECOND, SECOND, MINUTE, HOUR -> false;
@@ -123,7 +124,7 @@ final class DateTrunc {
         throw new SqlError(SqlState.DATETIME_FIELD_OVERFLOW, "stride must be greater than zero");
       }
       long distance = Math.subtractExact(timestamp, origin);
-      return origin + Math.floorDiv(distance, width) * width;
+      return Timestamps.checked(Math.subtractExact(timestamp, Math.floorMod(distance, width)));
     } catch (ArithmeticException overflow) {
       throw Intervals.outOfRange();
     }

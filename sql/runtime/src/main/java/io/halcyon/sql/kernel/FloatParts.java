@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Numeric;
+import java.math.BigInteger;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,34 @@ final class FloatParts {
       case MILLISECOND -> seconds * 1000.0 + fraction / 1000.0;
       case null, default -> (Double) part.doubleValue();
     };
+  }
+
+  /// Of a part that was extracted from a timestamp.
+  ///
+  /// @param local the timestamp in the session's zone
+  static @Nullable Double ofTimestamp(String written, @Nullable Numeric part, long local) {
+    if (part == null || !part.isFinite()) {
+      return DateTimeFunctions.asDouble(part);
+    }
+    long time = Calendar.timeOfDay(local);
+    return switch (written.toLowerCase(Locale.ROOT)) {
+      case "epoch" -> epochMicros(part) / 1_000_000.0;
+      case "julian", "jd", "j" -> {
+        long seconds = time / Calendar.MICROS_PER_SECOND;
+        double fraction = time % Calendar.MICROS_PER_SECOND / 1_000_000.0;
+        yield Calendar.julian(Calendar.day(local)) + (seconds + fraction) / 86_400;
+      }
+      default -> of(written, part, time);
+    };
+  }
+
+  /// PostgreSQL shifts the epoch as an integer while that fits, and beyond that as a float.
+  private static double epochMicros(Numeric seconds) {
+    BigInteger micros = seconds.decimal().movePointRight(6).toBigInteger();
+    long shift = Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND;
+    return micros.bitLength() < Long.SIZE
+        ? micros.doubleValue()
+        : micros.subtract(BigInteger.valueOf(shift)).doubleValue() + (double) shift;
   }
 
   private static io.halcyon.sql.text.@Nullable IntervalUnits unit(String written) {

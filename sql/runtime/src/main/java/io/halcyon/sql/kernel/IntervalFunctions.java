@@ -37,16 +37,17 @@ final class IntervalFunctions {
   }
 
   private static Interval make(int[] parts, double seconds) {
-    if (!Double.isFinite(seconds)) {
+    double secondMicros = Math.rint(seconds * Calendar.MICROS_PER_SECOND);
+    if (!(secondMicros >= -0x1p63 && secondMicros < 0x1p63)) {
       throw Intervals.outOfRange();
     }
     try {
       int months = Math.addExact(Math.multiplyExact(parts[0], 12), parts[1]);
       int days = Math.addExact(Math.multiplyExact(parts[2], 7), parts[3]);
       long micros =
-          parts[4] * Calendar.MICROS_PER_HOUR
-              + parts[5] * Calendar.MICROS_PER_MINUTE
-              + (long) Math.rint(seconds * Calendar.MICROS_PER_SECOND);
+          Math.addExact(
+              parts[4] * Calendar.MICROS_PER_HOUR + parts[5] * Calendar.MICROS_PER_MINUTE,
+              (long) secondMicros);
       return new Interval(months, days, micros);
     } catch (ArithmeticException overflow) {
       throw Intervals.outOfRange();

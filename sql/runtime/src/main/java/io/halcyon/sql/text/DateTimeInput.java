@@ -61,7 +61,8 @@ public final class DateTimeInput {
   }
 
   private static long local(WrittenDateTime parts) {
-    long days = parts.date.days("timestamp");
+    // West of Greenwich, the first moment of all is on the day before the first date.
+    long days = parts.date.days("timestamp", Calendar.DATE_MIN - 1);
     // beyond the bounds of timestamps before the product can overflow
     if (days > Calendar.TIMESTAMP_END / Calendar.MICROS_PER_DAY + 1) {
       throw parts.errors.outOfRange("timestamp");
@@ -106,9 +107,15 @@ public final class DateTimeInput {
       parts = new WrittenDateTime(text, typeName, session.dateOrder(), true);
     }
     boolean now = parts.special == DateTimeWords.Kind.NOW;
-    if ((!parts.hasTime() && !now) || (parts.special != null && !now)) {
+    if ((!parts.hasTime() && !now) || (parts.special != null && !now) || parts.hasPartialDate()) {
       throw parts.errors.invalid();
     }
+    if (parts.timeOfDay() > Calendar.MICROS_PER_DAY) {
+      throw parts.errors.fieldOutOfRange();
+    }
+    // Only a date tells the offset of a zone that has had several.
+    parts.errors.require(
+        parts.zone == null || parts.date.isComplete() || parts.zone.getRules().isFixedOffset());
     return parts;
   }
 
@@ -117,9 +124,6 @@ public final class DateTimeInput {
     WrittenDateTime parts = timeOnly(text, "time", session);
     if (parts.special != null) {
       return Calendar.timeOfDay(Calendar.toLocal(session.transactionMicros(), session.zone()));
-    }
-    if (parts.zone != null && !parts.date.isComplete()) {
-      throw parts.errors.invalid();
     }
     return parts.timeOfDay();
   }
@@ -136,11 +140,6 @@ public final class DateTimeInput {
     @Nullable Integer offset = parts.offset;
     if (offset != null) {
       return new TimeWithZone(micros, -offset);
-    }
-    if (parts.zone != null && !parts.date.isComplete()) {
-      if (!parts.zone.getRules().isFixedOffset()) {
-        throw parts.errors.invalid();
-      }
     }
     java.time.ZoneId zone = parts.zone == null ? session.zone() : parts.zone;
     long day =

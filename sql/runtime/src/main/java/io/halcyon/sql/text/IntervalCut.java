@@ -2,6 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.value.Interval;
@@ -60,6 +61,10 @@ public final class IntervalCut {
     }
     long scale = SCALES[digits];
     long half = scale / 2;
-    return micros >= 0 ? (micros + half) / scale * scale : -((-micros + half) / scale * scale);
+    try {
+      return Math.addExact(micros, micros >= 0 ? half : -half) / scale * scale;
+    } catch (ArithmeticException overflow) {
+      throw Failures.datetimeOutOfRange("interval");
+    }
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class IntervalInput {
   private static final Pattern QUANTITY = Pattern.compile("(\\d*)(\\.\\d*)?");
   private static final Pattern YEARS_AND_MONTHS = Pattern.compile("(\\d+)-(\\d{1,9})");
-  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d*)(?::(\\d+))?(\\.\\d*)?");
+  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d*)(?::(\\d*))?(\\.\\d*)?");
 
   private final String text;
   private final int range;
@@ -124,13 +124,13 @@ final class IntervalInput {
 
   private void quantity(String digits, int sign, IntervalUnits unit) {
     Matcher number = matched(QUANTITY, digits);
-    long whole = integer(number.group(1));
+    long whole = Long.parseLong((sign < 0 ? "-0" : "0") + number.group(1));
     double fraction = number.group(2) == null ? 0 : Double.parseDouble("0" + number.group(2));
     give(unit);
     if (unit == IntervalUnits.SECOND && fraction != 0) {
       give(IntervalUnits.MILLISECOND, IntervalUnits.MICROSECOND);
     }
-    sum.add(unit, sign * whole, sign * fraction);
+    sum.add(unit, whole, sign * fraction);
   }
 
   private void yearsAndMonths(String digits, int sign) {

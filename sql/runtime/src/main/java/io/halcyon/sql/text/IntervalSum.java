@@ -1,5 +1,7 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Interval;
 
@@ -7,6 +9,7 @@ import io.halcyon.sql.value.Interval;
 /// rounded to months, and any other spills into days and time, with months of 30 days (PostgreSQL
 /// manual, 8.5.4). Not thread-safe.
 final class IntervalSum {
+  private int years;
   private int months;
   private int days;
   private long micros;
@@ -31,17 +34,18 @@ final class IntervalSum {
 
   void add(IntervalUnits unit, long whole, double fraction) {
     Interval length = length(unit);
+    int unitYears = length.months() / 12;
+    years = Math.addExact(years, Math.toIntExact(Math.multiplyExact(whole, unitYears)));
     add(
-        Math.multiplyExact(whole, length.months()),
+        Math.multiplyExact(whole, length.months() % 12),
         Math.multiplyExact(whole, length.days()),
         Math.multiplyExact(whole, length.micros()));
     if (fraction == 0) {
       return;
     }
-    int years = length.months() / 12;
     double inDays = fraction * (length.months() % 12 * 30 + length.days());
     double inMicros = inDays % 1 * Calendar.MICROS_PER_DAY + fraction * length.micros();
-    add((long) Math.rint(fraction * years * 12), (long) inDays, roundedHalfDown(inMicros));
+    add((long) Math.rint(fraction * unitYears * 12), (long) inDays, roundedHalfDown(inMicros));
   }
 
   private void add(long moreMonths, long moreDays, long moreMicros) {
@@ -54,9 +58,14 @@ final class IntervalSum {
     return (long) Math.copySign(Math.ceil(Math.abs(value) - 0.5), value);
   }
 
+  /// @throws SqlError 22008 if years and months overflow only together
   Interval total(boolean negated) {
+    long allMonths = (negated ? -1 : 1) * (12L * years + months);
+    if (allMonths != (int) allMonths) {
+      throw Failures.datetimeOutOfRange("interval");
+    }
     return negated
-        ? new Interval(Math.negateExact(months), Math.negateExact(days), Math.negateExact(micros))
-        : new Interval(months, days, micros);
+        ? new Interval((int) allMonths, Math.negateExact(days), Math.negateExact(micros))
+        : new Interval((int) allMonths, days, micros);
   }
 }

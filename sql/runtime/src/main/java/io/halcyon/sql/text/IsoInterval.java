@@ -1,89 +1,109 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.value.Interval;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads intervals as ISO 8601 has them: `P1Y2M3DT4H5M6.7S`, `P2W`, and `P0001-02-03T04:05:06`.
+/// Reads ISO 8601 intervals (PostgreSQL manual, 8.5.4). The date and the time are each written with
+/// designators (`P1Y2M3DT4H5M6.7S`), in the extended format, whose last fields may be left out
+/// (`P0001-02-03T04:05`), or in the basic format (`P00010203T040506`). Stateless.
 final class IsoInterval {
-  private static final Pattern PART = Pattern.compile("([+-]?\\d*)(\\.\\d*)?([A-Z])");
-  private static final Pattern ALTERNATIVE =
-      Pattern.compile(
-          "P([+-]?\\d{1,9})-([+-]?\\d{1,9})-([+-]?\\d{1,9})(?:T([+-]?\\d{1,9}):(\\d{1,9})(?::(\\d{1,9})(\\.\\d*)?)?)?");
+  private static final String NUMBER = "[+-]?(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?+";
+  private static final Pattern DESIGNATED = Pattern.compile("(" + NUMBER + ")([A-Z])");
+
+  /// Up to here a `double` holds every integer.
+  private static final double QUANTITY_MAX = 1e15;
+
+  private static final Section DATE =
+      new Section(
+          "YMDW",
+          List.of(IntervalUnits.YEAR, IntervalUnits.MONTH, IntervalUnits.DAY, IntervalUnits.WEEK),
+          extended('-'),
+          Pattern.compile("-?\\d{8}(?:\\.\\d*)?"),
+          IntervalUnits.DAY);
+
+  /// As in PostgreSQL, a fraction in the basic format counts microseconds.
+  private static final Section TIME =
+      new Section(
+          "HMS",
+          List.of(IntervalUnits.HOUR, IntervalUnits.MINUTE, IntervalUnits.SECOND),
+          extended(':'),
+          Pattern.compile("-?\\d{6}(?:\\.\\d*)?"),
+          IntervalUnits.MICROSECOND);
 
   private IsoInterval() {}
 
+  /// The syntax of the date or of the time.
+  ///
+  /// @param units in the order of their designators; the first three are the positional fields
+  /// @param basicFraction the unit of a fraction in the basic format
+  private record Section(
+      String designators,
+      List<IntervalUnits> units,
+      Pattern extended,
+      Pattern basic,
+      IntervalUnits basicFraction) {
+    /// Returns false if the text is malformed.
+    boolean read(String text, IntervalSum sum) {
+      if (basic.matcher(text).matches()) {
+        double value = Double.parseDouble(text);
+        long digits = (long) value;
+        sum.add(units.get(0), digits / 10_000, 0);
+        sum.add(units.get(1), digits / 100 % 100, 0);
+        sum.add(units.get(2), digits % 100, 0);
+        sum.add(basicFraction, 0, value - (double) digits);
+        return true;
+      }
+      Matcher fields = extended.matcher(text);
+      if (!fields.matches()) {
+        return readDesignated(text, sum);
+      }
+      for (int i = 0; i < 3 && fields.group(i + 1) != null; i++) {
+        add(units.get(i), fields.group(i + 1), sum);
+      }
+      return true;
+    }
+
+    private boolean readDesignated(String text, IntervalSum sum) {
+      Matcher part = DESIGNATED.matcher(text);
+      for (int at = 0; at < text.length(); at = part.end()) {
+        int unit =
+            part.region(at, text.length()).lookingAt() ? designators.indexOf(part.group(2)) : -1;
+        if (unit < 0) {
+          return false;
+        }
+        add(units.get(unit), part.group(1), sum);
+      }
+      return true;
+    }
+  }
+
+  private static Pattern extended(char separator) {
+    return Pattern.compile("(%1$s)(?:%2$c(%1$s)(?:%2$c(%1$s))?)?".formatted(NUMBER, separator));
+  }
+
   /// Returns null if the text is no such interval.
+  ///
+  /// @throws ArithmeticException if a field overflows
   static @Nullable Interval read(String text) {
-    Matcher alternative = ALTERNATIVE.matcher(text);
-    if (alternative.matches()) {
-      return alternative(alternative);
-    }
+    ValueLimit.requireParts(text.length());
     IntervalSum sum = new IntervalSum();
-    boolean time = false;
-    boolean any = false;
-    int at = 1;
-    Matcher part = PART.matcher(text);
-    while (at < text.length()) {
-      if (text.charAt(at) == 'T' && !time) {
-        time = true;
-        at++;
-        continue;
-      }
-      part.region(at, text.length());
-      if (!part.lookingAt() || (part.group(1).matches("[+-]?") && part.group(2) == null)) {
-        return null;
-      }
-      @Nullable IntervalUnits unit = unit(part.group(3).charAt(0), time);
-      if (unit == null) {
-        return null;
-      }
-      String whole = part.group(1).matches("[+-]?") ? part.group(1) + "0" : part.group(1);
-      String fraction = part.group(2) == null || part.group(2).length() == 1 ? "" : part.group(2);
-      double rest = fraction.isEmpty() ? 0 : Double.parseDouble("0" + fraction);
-      sum.add(unit, parse(whole), whole.startsWith("-") ? -rest : rest);
-      any = true;
-      at = part.end();
-    }
-    return any ? sum.total(false) : null;
+    String[] parts = text.substring(1).split("T", 2);
+    boolean wellFormed =
+        text.length() > 1
+            && DATE.read(parts[0], sum)
+            && (parts.length == 1 || TIME.read(parts[1], sum));
+    return wellFormed ? sum.total(false) : null;
   }
 
-  private static long parse(String digits) {
-    try {
-      return Long.parseLong(digits);
-    } catch (NumberFormatException tooLong) {
-      throw new ArithmeticException(tooLong.getMessage());
+  private static void add(IntervalUnits unit, String number, IntervalSum sum) {
+    double value = Double.parseDouble(number);
+    if (Math.abs(value) > QUANTITY_MAX) {
+      throw new ArithmeticException("quantity out of range");
     }
-  }
-
-  private static @Nullable IntervalUnits unit(char letter, boolean time) {
-    return switch (letter) {
-      case 'Y' -> time ? null : IntervalUnits.YEAR;
-      case 'M' -> time ? IntervalUnits.MINUTE : IntervalUnits.MONTH;
-      case 'W' -> time ? null : IntervalUnits.WEEK;
-      case 'D' -> time ? null : IntervalUnits.DAY;
-      case 'H' -> time ? IntervalUnits.HOUR : null;
-      case 'S' -> time ? IntervalUnits.SECOND : null;
-      default -> null;
-    };
-  }
-
-  private static Interval alternative(Matcher matcher) {
-    IntervalSum sum = new IntervalSum();
-    sum.add(IntervalUnits.YEAR, Long.parseLong(matcher.group(1)), 0);
-    sum.add(IntervalUnits.MONTH, Long.parseLong(matcher.group(2)), 0);
-    sum.add(IntervalUnits.DAY, Long.parseLong(matcher.group(3)), 0);
-    if (matcher.group(4) != null) {
-      sum.add(IntervalUnits.HOUR, Long.parseLong(matcher.group(4)), 0);
-      sum.add(IntervalUnits.MINUTE, Long.parseLong(matcher.group(5)), 0);
-      if (matcher.group(6) != null) {
-        @Nullable String fraction = matcher.group(7);
-        double rest =
-            fraction == null || fraction.length() == 1 ? 0 : Double.parseDouble("0" + fraction);
-        sum.add(IntervalUnits.SECOND, Long.parseLong(matcher.group(6)), rest);
-      }
-    }
-    return sum.total(false);
+    sum.add(unit, (long) value, value % 1);
   }
 }

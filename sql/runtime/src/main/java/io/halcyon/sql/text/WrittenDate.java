@@ -138,6 +138,11 @@ final class WrittenDate {
   ///
   /// @param what is said to be out of range if the day is
   int days(String what) {
+    return days(what, Calendar.DATE_MIN);
+  }
+
+  /// @param first the earliest day that is in range
+  int days(String what, int first) {
     if (julianDay != ABSENT) {
       return (int) (julianDay - Calendar.julian(0));
     }
@@ -151,7 +156,7 @@ final class WrittenDate {
               ordinal == ABSENT
                   ? LocalDate.of(year, month(), value('D'))
                   : LocalDate.ofYearDay(year, ordinal));
-      if (days >= Calendar.DATE_MIN && days < Calendar.DATE_END) {
+      if (days >= first && days < Calendar.DATE_END) {
         return (int) days;
       }
     }

@@ -7,8 +7,10 @@ import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.text.scalar.Spaces;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ final class WrittenDateTime {
   private final boolean timeOnly;
   private @Nullable WrittenTime time;
   private @Nullable Boolean afternoon;
+  private final Set<DateTimeWords.Kind> modifiers = EnumSet.noneOf(DateTimeWords.Kind.class);
 
   /// @param timeOnly whether a date is not expected, so that a bare number is a time
   WrittenDateTime(String text, String typeName, DateOrder order, boolean timeOnly) {
@@ -44,7 +47,7 @@ final class WrittenDateTime {
     while (tokens.hasNext()) {
       Token token = tokens.next();
       switch (token.kind()) {
-        case CLOCK -> setTime(WrittenTime.clock(token.text(), errors));
+        case CLOCK -> setTime(clock(token.text()));
         case SIGNED -> setOffset(token.text());
         case NUMBER -> number(token.text());
         case COMPOUND -> compound(token.text());
@@ -55,6 +58,12 @@ final class WrittenDateTime {
 
   boolean hasTime() {
     return time != null;
+  }
+
+  /// Returns whether some part of a date was written, but no whole date.
+  boolean hasPartialDate() {
+    return !date.isComplete()
+        && (!date.isEmpty() || modifiers.contains(DateTimeWords.Kind.WEEKDAY));
   }
 
   /// Returns the microseconds since midnight.
@@ -68,6 +77,15 @@ final class WrittenDateTime {
       hour = hour % 12 + (afternoon ? 12 : 0);
     }
     return hour * Calendar.MICROS_PER_HOUR + written.micros();
+  }
+
+  /// A time without a date is checked last, when `AM` or `PM` is known.
+  private WrittenTime clock(String text) {
+    WrittenTime written = WrittenTime.clock(text, errors);
+    if (!timeOnly && written.isPastMidnight()) {
+      throw errors.fieldOutOfRange();
+    }
+    return written;
   }
 
   private boolean expectsDate() {
@@ -142,18 +160,28 @@ final class WrittenDateTime {
     }
     switch (word.kind()) {
       case MONTH -> date.addMonthName(word.value());
-      case MERIDIEM -> afternoon = word.value() == 1;
-      case ERA -> date.setBeforeChrist(word.value() == 1);
-      case WEEKDAY, IGNORED -> {}
-      case DAYLIGHT_SAVING -> throw errors.invalid();
+      case MERIDIEM -> {
+        requireOnce(word);
+        afternoon = word.value() == 1;
+      }
+      case ERA -> {
+        requireOnce(word);
+        date.setBeforeChrist(word.value() == 1);
+      }
+      case WEEKDAY -> requireOnce(word);
+      case IGNORED -> {}
+      case DAYLIGHT_SAVING -> {
+        requireOnce(word);
+        if (offset == null) {
+          throw errors.invalid();
+        }
+        offset += 3600;
+      }
       case JULIAN -> julianDay(operand(following));
       case ISO_TIME -> {
         errors.require(timeOnly || date.isComplete());
         String operand = operand(following);
-        setTime(
-            operand.contains(":")
-                ? WrittenTime.clock(operand, errors)
-                : WrittenTime.compact(operand, errors));
+        setTime(operand.contains(":") ? clock(operand) : WrittenTime.compact(operand, errors));
       }
       case ALL_BALLS -> {
         setTime(WrittenTime.MIDNIGHT);
@@ -164,6 +192,10 @@ final class WrittenDateTime {
         special = word.kind();
       }
     }
+  }
+
+  private void requireOnce(DateTimeWords.Word word) {
+    errors.require(modifiers.add(word.kind()));
   }
 
   /// Returns the digits that follow `J` or `T`, and takes an offset that is joined to them.

@@ -3,6 +3,7 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A time of day as it was written, before `AM` or `PM` is applied.
 ///
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 record WrittenTime(int hour, long micros) {
   static final WrittenTime MIDNIGHT = new WrittenTime(0, 0);
 
-  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d+)(?::(\\d+))?(\\.\\d*)?");
+  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d*)(?::(\\d*))?(\\.\\d*)?");
   private static final Pattern COMPACT = Pattern.compile("(\\d\\d)(\\d\\d)(\\d\\d)?(\\.\\d*)?");
 
   /// Reads `hh:mm`, `hh:mm:ss[.f]` or `mm:ss.f`.
@@ -25,7 +26,16 @@ record WrittenTime(int hour, long micros) {
   static WrittenTime compact(String text, DateTimeErrors errors) {
     Matcher fields = COMPACT.matcher(text);
     errors.require(fields.matches());
-    return of(fields, 1, errors);
+    WrittenTime time = of(fields, 1, errors);
+    if (time.hour > 23 && time.isPastMidnight()) {
+      throw errors.fieldOutOfRange();
+    }
+    return time;
+  }
+
+  /// Returns whether it is later than 24:00:00.
+  boolean isPastMidnight() {
+    return hour * Calendar.MICROS_PER_HOUR + micros > Calendar.MICROS_PER_DAY;
   }
 
   static WrittenTime ofMicros(long micros) {
@@ -36,21 +46,24 @@ record WrittenTime(int hour, long micros) {
   /// @param hourGroup the group of the hour, which minute and second follow; 0 if there is none
   private static WrittenTime of(Matcher fields, int hourGroup, DateTimeErrors errors) {
     int hour = hourGroup == 0 ? 0 : errors.integer(fields.group(hourGroup));
-    int minute = errors.integer(fields.group(hourGroup + 1));
-    String seconds = fields.group(hourGroup + 2);
-    int second = seconds == null ? 0 : errors.integer(seconds);
+    int minute = field(fields.group(hourGroup + 1), errors);
+    int second = field(fields.group(hourGroup + 2), errors);
     long micros =
         minute * Calendar.MICROS_PER_MINUTE
             + second * Calendar.MICROS_PER_SECOND
             + (fields.group(4) == null ? 0 : scaled(fields.group(4), Calendar.MICROS_PER_SECOND));
-    if (minute > 59 || second > 60 || hour > (micros == 0 ? 24 : 23)) {
+    if (minute > 59 || second > 60) {
       throw errors.fieldOutOfRange();
     }
     return new WrittenTime(hour, micros);
   }
 
+  private static int field(@Nullable String digits, DateTimeErrors errors) {
+    return digits == null || digits.isEmpty() ? 0 : errors.integer(digits);
+  }
+
   /// Returns a fraction, written with its point, of so many microseconds.
   static long scaled(String fraction, long unitMicros) {
-    return Math.round(Double.parseDouble("0" + fraction) * unitMicros);
+    return (long) Math.rint(Double.parseDouble("0" + fraction) * unitMicros);
   }
 }
