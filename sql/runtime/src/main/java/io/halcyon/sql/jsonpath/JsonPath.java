@@ -4,8 +4,10 @@ package io.halcyon.sql.jsonpath;
 public final class JsonPath {
   private final PathNode.Items root;
   private final boolean strict;
+  private final boolean needsObjectIds;
 
-  private JsonPath(PathNode.Items root, boolean strict) {
+  private JsonPath(PathNode.Items root, boolean strict, boolean needsObjectIds) {
+    this.needsObjectIds = needsObjectIds;
     this.root = root;
     this.strict = strict;
   }
@@ -16,11 +18,16 @@ public final class JsonPath {
   public static JsonPath parse(String text) {
     PathParser parser = new PathParser(text);
     boolean strict = parser.mode();
-    return new JsonPath(parser.whole(), strict);
+    PathNode.Items root = parser.whole();
+    return new JsonPath(root, strict, parser.sawKeyValue());
   }
 
   PathNode.Items root() {
     return root;
+  }
+
+  boolean needsObjectIds() {
+    return needsObjectIds;
   }
 
   boolean isStrict() {

@@ -3,128 +3,172 @@ package io.halcyon.sql.jsonpath;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
-import io.halcyon.sql.regex.Regex;
-import io.halcyon.sql.regex.RegexFlags;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Order;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a path over a document. In lax mode arrays are opened and closed as needed, and what
 /// is not there is left out; in strict mode it is an error.
+///
+/// Each item passes through the whole path before the next one is looked at. So the items before an
+/// error are delivered, and a test for existence can stop at the first.
 public final class PathEvaluation {
   private final JsonPath path;
+  private final ObjectIds ids = new ObjectIds();
   private final Json root;
   private final @Nullable Json variables;
-  private final PathMethods methods;
-  private final ArrayDepth arrays = new ArrayDepth();
 
-  /// Whether the condition of a filter behind `.**` is being evaluated.
-  private boolean descended;
+  /// Whether it is an error if an item lacks what is asked of it. Behind `.**` it never is, since
+  /// that gives items of all kinds.
+  private boolean structuralErrors;
 
-  /// The lengths of the arrays whose subscripts are being evaluated: what `last` counts from.
-  private static final class ArrayDepth {
-    final List<Integer> lengths = new ArrayList<>();
+  /// Whether errors of values are suppressed, by the caller or by a predicate.
+  private boolean silent;
+
+  /// The length of the innermost array that is being subscripted: what `last` counts from.
+  private int arrayLength;
+
+  /// Takes an item; returns whether more are wanted.
+  private interface Sink {
+    boolean take(Json item);
   }
 
-  private PathEvaluation(JsonPath path, Json root, @Nullable Json variables) {
+  private PathEvaluation(JsonPath path, Json root, @Nullable Json variables, boolean silent) {
+    this.silent = silent;
     this.path = path;
-    this.root = root;
-    this.variables = variables;
-    this.methods = new PathMethods(path.isStrict());
+    this.root = path.needsObjectIds() ? ids.register(root) : root;
+    this.variables =
+        variables != null && path.needsObjectIds() ? ids.register(variables) : variables;
+    this.structuralErrors = path.isStrict();
   }
 
-  /// Returns all items that a path leads to.
+  /// Adds the items that a path leads to.
   ///
   /// @param variables null for `@?` and `@@`, to which every variable is a JSON null
-  /// @throws SqlError if it leads to an error
-  public static List<Json> items(JsonPath path, Json document, @Nullable Json variables) {
-    PathEvaluation evaluation = new PathEvaluation(path, document, variables);
-    return evaluation.items(path.root(), document);
+  /// @param silent whether the caller will suppress errors of values
+  /// @throws SqlError if it leads to an error; the items before that have been added
+  public static void collect(
+      JsonPath path, Json document, @Nullable Json variables, boolean silent, List<Json> found) {
+    PathEvaluation evaluation = new PathEvaluation(path, document, variables, silent);
+    var _ = evaluation.each(path.root(), evaluation.root, adding(found));
   }
 
-  private List<Json> items(PathNode.Items node, Json current) {
+  /// Returns whether a path leads to an item.
+  public static boolean exists(
+      JsonPath path, Json document, @Nullable Json variables, boolean silent) {
+    PathEvaluation evaluation = new PathEvaluation(path, document, variables, silent);
+    return evaluation.exists(path.root(), evaluation.root);
+  }
+
+  /// Strict mode must find every error; lax mode stops at the first item.
+  private boolean exists(PathNode.Items node, Json current) {
+    if (path.isStrict()) {
+      return !items(node, current, false).isEmpty();
+    }
+    if (node instanceof PathNode.Signed signed) {
+      return items(signed.operand(), current, true).stream()
+          .anyMatch(Json.Numeral.class::isInstance);
+    }
+    return !each(node, current, _ -> false);
+  }
+
+  private static Sink adding(List<Json> found) {
+    return item -> {
+      ValueLimit.requireParts(found.size());
+      return found.add(item);
+    };
+  }
+
+  private List<Json> items(PathNode.Items node, Json current, boolean unwrap) {
+    List<Json> found = new ArrayList<>();
+    var _ = each(node, current, unwrap ? unwrapping(adding(found)) : adding(found));
+    return found;
+  }
+
+  /// Passes the items of a node to a sink; returns false if that has wanted no more.
+  private boolean each(PathNode.Items node, Json current, Sink sink) {
     return switch (node) {
-      case PathNode.Root _ -> List.of(root);
-      case PathNode.Current _ -> List.of(current);
-      case PathNode.Last _ -> List.of(last());
-      case PathNode.Literal(Json value) -> List.of(value);
-      case PathNode.Variable(String name) -> List.of(variable(name));
+      case PathNode.Root _ -> sink.take(root);
+      case PathNode.Current _ -> sink.take(current);
+      case PathNode.Last _ -> sink.take(new Json.Numeral(Numeric.of(arrayLength - 1L)));
+      case PathNode.Literal(Json value) -> sink.take(value);
+      case PathNode.Variable(String name) -> sink.take(variable(name));
       case PathNode.Member(var base, String key) ->
-          members(items(base, current), key, insists(base));
-      case PathNode.AnyMember(var base) -> anyMembers(items(base, current), insists(base));
-      case PathNode.AnyElement(var base) -> anyElements(items(base, current), insists(base));
-      case PathNode.Descend descend -> {
-        List<Json> found = new ArrayList<>();
-        for (Json item : items(descend.base(), current)) {
-          descend(item, 0, descend, found);
-        }
-        yield found;
+          each(base, current, unwrapping(item -> member(item, key, sink)));
+      case PathNode.AnyMember(var base) ->
+          each(base, current, unwrapping(item -> anyMember(item, sink)));
+      case PathNode.AnyElement(var base) -> each(base, current, item -> anyElement(item, sink));
+      case PathNode.Descend bounds -> {
+        Sink bounded = bounded(sink);
+        yield each(bounds.base(), current, item -> descend(item, bounds, bounded));
       }
-      case PathNode.Subscript subscript -> subscripts(subscript, current);
-      case PathNode.Method(var base, String name) -> {
-        List<Json> found = new ArrayList<>();
-        boolean whole = name.equals("type") || name.equals("size");
-        for (Json item : whole ? items(base, current) : unwrapped(items(base, current))) {
-          found.addAll(methods.call(name, item));
-        }
-        yield found;
+      case PathNode.Subscript(var base, var ranges) -> {
+        Sink bounded = bounded(sink);
+        yield each(base, current, item -> subscript(item, ranges, current, bounded));
       }
-      case PathNode.Filter filter -> filtered(filter, current);
-      case PathNode.Signed(var operand, boolean negative) -> {
-        List<Json> found = new ArrayList<>();
-        for (Json item : unwrapped(items(operand, current))) {
-          found.add(methods.signed(item, negative));
-        }
-        yield found;
-      }
+      case PathNode.Method(var base, String name) -> each(base, current, method(name, sink));
+      case PathNode.Filter(var base, var condition) ->
+          each(
+              base,
+              current,
+              unwrapping(item -> !Boolean.TRUE.equals(holds(condition, item)) || sink.take(item)));
+      case PathNode.Signed(var operand, boolean negative) ->
+          all(items(operand, current, true), item -> sink.take(PathMethods.signed(item, negative)));
       case PathNode.Arithmetic(char operator, var left, var right) ->
-          List.of(
-              methods.arithmetic(
-                  operator, unwrapped(items(left, current)), unwrapped(items(right, current))));
+          sink.take(
+              PathMethods.arithmetic(
+                  operator, items(left, current, true), items(right, current, true)));
       case PathNode.Condition(var predicate) -> {
         @Nullable Boolean truth = holds(predicate, current);
-        yield List.of(truth == null ? new Json.Null() : new Json.Bool(truth));
+        yield sink.take(truth == null ? new Json.Null() : new Json.Bool(truth));
       }
     };
   }
 
-  private List<Json> filtered(PathNode.Filter filter, Json current) {
-    List<Json> all = unwrapped(items(filter.base(), current));
-    boolean before = descended;
-    descended |= descends(filter.base());
-    try {
-      return all.stream()
-          .filter(item -> Boolean.TRUE.equals(holds(filter.condition(), item)))
-          .toList();
-    } finally {
-      descended = before;
-    }
-  }
-
-  /// Returns whether it is an error if items lack what is asked of them. Behind `.**` it never is,
-  /// since that gives items of all kinds.
-  private boolean insists(PathNode.Items base) {
-    return path.isStrict() && !descended && !descends(base);
-  }
-
-  private static boolean descends(PathNode.Items node) {
-    return switch (node) {
-      case PathNode.Descend _ -> true;
-      case PathNode.Member(var base, _) -> descends(base);
-      case PathNode.AnyMember(var base) -> descends(base);
-      case PathNode.AnyElement(var base) -> descends(base);
-      case PathNode.Subscript(var base, _) -> descends(base);
-      case PathNode.Method(var base, _) -> descends(base);
-      case PathNode.Filter(var base, _) -> descends(base);
-      default -> false;
+  /// Bounds the items of a step that can repeat items, so that a chain of such steps cannot take
+  /// exponential time.
+  private static Sink bounded(Sink sink) {
+    int[] count = {0};
+    return item -> {
+      ValueLimit.requireParts(count[0]++);
+      return sink.take(item);
     };
   }
 
-  private Json last() {
-    return new Json.Numeral(io.halcyon.sql.value.Numeric.of(arrays.lengths.getLast() - 1L));
+  private static boolean all(Iterable<Json> items, Sink sink) {
+    for (Json item : items) {
+      if (!sink.take(item)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Sink method(String name, Sink sink) {
+    return switch (name) {
+      case "type" -> item -> sink.take(PathMethods.type(item));
+      case "size" -> item -> size(item, sink);
+      case "keyvalue" ->
+          unwrapping(item ->
+              all(PathMethods.keyValues(item, ids.of(item)), pair -> ids.with(pair, sink::take)));
+      default -> unwrapping(item -> sink.take(PathMethods.numeric(name, item)));
+    };
+  }
+
+  private boolean size(Json item, Sink sink) {
+    if (item instanceof Json.Array(var elements)) {
+      return sink.take(new Json.Numeral(Numeric.of(elements.size())));
+    }
+    return path.isStrict()
+        ? skip(
+            SqlState.SQL_JSON_ARRAY_NOT_FOUND,
+            "jsonpath item method .size() can only be applied to an array")
+        : sink.take(new Json.Numeral(Numeric.ONE));
   }
 
   private Json variable(String name) {
@@ -140,136 +184,129 @@ public final class PathEvaluation {
         SqlState.UNDEFINED_OBJECT, "could not find jsonpath variable \"" + name + "\"");
   }
 
-  private List<Json> unwrapped(List<Json> items) {
-    if (path.isStrict()) {
-      return items;
-    }
-    List<Json> open = new ArrayList<>();
-    for (Json item : items) {
-      if (item instanceof Json.Array(var elements)) {
-        open.addAll(elements);
-      } else {
-        open.add(item);
-      }
-    }
-    return open;
+  private Sink unwrapping(Sink sink) {
+    return path.isStrict()
+        ? sink
+        : item -> item instanceof Json.Array(var elements) ? all(elements, sink) : sink.take(item);
   }
 
-  private List<Json> members(List<Json> bases, String key, boolean insists) {
-    List<Json> found = new ArrayList<>();
-    for (Json item : unwrapped(bases)) {
-      if (item instanceof Json.Members(var members)) {
-        @Nullable Json value = members.get(key);
-        if (value != null) {
-          found.add(value);
-        } else if (insists) {
-          throw new SqlError(
-              SqlState.SQL_JSON_MEMBER_NOT_FOUND,
-              "JSON object does not contain key \"" + key + "\"");
-        }
-      } else if (insists) {
-        throw new SqlError(
-            SqlState.SQL_JSON_MEMBER_NOT_FOUND,
-            "jsonpath member accessor can only be applied to an object");
-      }
+  /// Goes on without an item that lacks what is asked of it, unless that is an error.
+  private boolean skip(String sqlState, String message) {
+    if (structuralErrors) {
+      throw new SqlError(sqlState, message);
     }
-    return found;
+    return true;
   }
 
-  private List<Json> anyMembers(List<Json> bases, boolean insists) {
-    List<Json> found = new ArrayList<>();
-    for (Json item : unwrapped(bases)) {
-      if (item instanceof Json.Members(var members)) {
-        found.addAll(members.values());
-      } else if (insists) {
-        throw new SqlError(
+  private boolean member(Json item, String key, Sink sink) {
+    if (!(item instanceof Json.Members(var members))) {
+      return skip(
+          SqlState.SQL_JSON_MEMBER_NOT_FOUND,
+          "jsonpath member accessor can only be applied to an object");
+    }
+    @Nullable Json value = members.get(key);
+    if (value == null && structuralErrors) {
+      throw new SqlError(
+          SqlState.SQL_JSON_MEMBER_NOT_FOUND, "JSON object does not contain key \"" + key + "\"");
+    }
+    return value == null || sink.take(value);
+  }
+
+  private boolean anyMember(Json item, Sink sink) {
+    return item instanceof Json.Members(var members)
+        ? all(members.values(), sink)
+        : skip(
             SqlState.SQL_JSON_OBJECT_NOT_FOUND,
             "jsonpath wildcard member accessor can only be applied to an object");
-      }
-    }
-    return found;
   }
 
-  private List<Json> anyElements(List<Json> bases, boolean insists) {
-    List<Json> found = new ArrayList<>();
-    for (Json item : bases) {
-      if (item instanceof Json.Array(var elements)) {
-        ValueLimit.requireParts(found.size());
-        found.addAll(elements);
-      } else if (insists) {
-        throw new SqlError(
+  private boolean anyElement(Json item, Sink sink) {
+    if (item instanceof Json.Array(var elements)) {
+      return all(elements, sink);
+    }
+    return path.isStrict()
+        ? skip(
             SqlState.SQL_JSON_ARRAY_NOT_FOUND,
-            "jsonpath wildcard array accessor can only be applied to an array");
-      } else if (!path.isStrict()) {
-        found.add(item);
-      }
-    }
-    return found;
+            "jsonpath wildcard array accessor can only be applied to an array")
+        : sink.take(item);
   }
 
-  private static void descend(Json item, int level, PathNode.Descend bounds, List<Json> found) {
-    List<Json> children =
+  private boolean descend(Json item, PathNode.Descend bounds, Sink sink) {
+    boolean before = structuralErrors;
+    structuralErrors = false;
+    try {
+      return descend(item, 0, bounds, sink);
+    } finally {
+      structuralErrors = before;
+    }
+  }
+
+  /// `{last}` means the scalars within an item.
+  private boolean descend(Json item, int level, PathNode.Descend bounds, Sink sink) {
+    Iterable<Json> children =
         switch (item) {
           case Json.Array(var elements) -> elements;
-          case Json.Members(var members) -> List.copyOf(members.values());
-          default -> List.of();
+          case Json.Members(var members) -> members.values();
+          default -> null;
         };
-    boolean deepEnough = bounds.from() < 0 ? children.isEmpty() : level >= bounds.from();
-    boolean notTooDeep = bounds.to() < 0 || level <= bounds.to();
-    if (deepEnough && notTooDeep) {
-      ValueLimit.requireParts(found.size());
-      found.add(item);
+    boolean wanted =
+        bounds.from() < 0
+            ? bounds.to() < 0 && level > 0 && children == null
+            : level >= bounds.from();
+    // As in PostgreSQL, a suppressed error on the outermost container does not end the descent.
+    boolean mayFail = silent && level == 0 && children != null;
+    if (wanted
+        && Boolean.FALSE.equals(
+            mayFail ? unlessFailed(() -> sink.take(item)) : (Boolean) sink.take(item))) {
+      return false;
     }
-    if (bounds.to() < 0 || level < bounds.to()) {
-      for (Json child : children) {
-        descend(child, level + 1, bounds, found);
-      }
-    }
+    return children == null
+        || level == bounds.to()
+        || all(children, child -> descend(child, level + 1, bounds, sink));
   }
 
-  private List<Json> subscripts(PathNode.Subscript subscript, Json current) {
-    List<Json> found = new ArrayList<>();
-    for (Json item : items(subscript.base(), current)) {
-      if (path.isStrict() && !(item instanceof Json.Array)) {
-        if (!insists(subscript.base())) {
-          continue;
-        }
-        throw new SqlError(
-            SqlState.SQL_JSON_ARRAY_NOT_FOUND,
-            "jsonpath array accessor can only be applied to an array");
-      }
-      List<Json> elements = item instanceof Json.Array(var inner) ? inner : List.of(item);
-      arrays.lengths.add(elements.size());
-      for (PathNode.Range range : subscript.ranges()) {
+  private boolean subscript(Json item, List<PathNode.Range> ranges, Json current, Sink sink) {
+    if (path.isStrict() && !(item instanceof Json.Array)) {
+      return skip(
+          SqlState.SQL_JSON_ARRAY_NOT_FOUND,
+          "jsonpath array accessor can only be applied to an array");
+    }
+    List<Json> elements = item instanceof Json.Array(var inner) ? inner : List.of(item);
+    int outerLength = arrayLength;
+    arrayLength = elements.size();
+    try {
+      for (PathNode.Range range : ranges) {
         int from = index(range.from(), current);
         int to = range.to() == null ? from : index(range.to(), current);
-        if (insists(subscript.base()) && (from < 0 || from > to || to >= elements.size())) {
+        if (structuralErrors && (from < 0 || from > to || to >= elements.size())) {
           throw new SqlError(
               SqlState.INVALID_JSON_SUBSCRIPT, "jsonpath array subscript is out of bounds");
         }
         for (int i = Math.max(from, 0); i <= Math.min(to, elements.size() - 1); i++) {
-          ValueLimit.requireParts(found.size());
-          found.add(elements.get(i));
+          if (!sink.take(elements.get(i))) {
+            return false;
+          }
         }
       }
-      arrays.lengths.removeLast();
+      return true;
+    } finally {
+      arrayLength = outerLength;
     }
-    return found;
   }
 
   private int index(PathNode.Items node, Json current) {
-    List<Json> values = items(node, current);
+    List<Json> values = items(node, current, false);
     if (values.size() != 1 || !(values.getFirst() instanceof Json.Numeral(var number))) {
       throw new SqlError(
           SqlState.INVALID_JSON_SUBSCRIPT,
           "jsonpath array subscript is not a single numeric value");
     }
-    double value = number.doubleValue();
-    if (Math.abs(value) > Integer.MAX_VALUE) {
+    BigInteger index = number.decimal().toBigInteger();
+    if (index.bitLength() >= Integer.SIZE) {
       throw new SqlError(
           SqlState.INVALID_JSON_SUBSCRIPT, "jsonpath array subscript is out of integer range");
     }
-    return (int) value;
+    return index.intValue();
   }
 
   /// Returns null where it is unknown, which is also where an operand fails.
@@ -296,16 +333,14 @@ public final class PathEvaluation {
         yield value == null ? null : (Boolean) !value;
       }
       case PathNode.IsUnknown(var operand) -> holds(operand, current) == null;
-      case PathNode.Exists(var operand) -> {
-        @Nullable List<Json> found = operand(operand, current, false);
-        yield found == null ? null : (Boolean) !found.isEmpty();
-      }
+      case PathNode.Exists(var operand) -> unlessFailed(() -> exists(operand, current));
       case PathNode.Comparison(String operator, var left, var right) ->
-          anyPair(left, right, current, (a, b) -> compared(operator, a, b));
+          anyPair(
+              left, () -> items(right, current, true), current, (a, b) -> compared(operator, a, b));
       case PathNode.StartsWith(var whole, var initial) ->
           anyPair(
               whole,
-              initial,
+              () -> items(initial, current, false),
               current,
               (a, b) ->
                   (a instanceof Json.Text(String text) && b instanceof Json.Text(String start))
@@ -314,9 +349,10 @@ public final class PathEvaluation {
       case PathNode.LikeRegex like ->
           anyPair(
               like.text(),
-              new PathNode.Literal(new Json.Null()),
+              () -> List.of(new Json.Null()),
               current,
-              (a, _) -> a instanceof Json.Text(String text) ? (Boolean) matches(like, text) : null);
+              (a, _) ->
+                  a instanceof Json.Text(String text) ? (Boolean) like.regex().isIn(text) : null);
     };
   }
 
@@ -325,23 +361,26 @@ public final class PathEvaluation {
     @Nullable Boolean of(Json left, Json right);
   }
 
-  private @Nullable List<Json> operand(PathNode.Items node, Json current, boolean unwrap) {
+  private <T> @Nullable T unlessFailed(Supplier<T> operand) {
+    boolean before = silent;
+    silent = true;
     try {
-      List<Json> found = items(node, current);
-      return unwrap ? unwrapped(found) : found;
+      return operand.get();
     } catch (SqlError failed) {
       if (failed.isOfValue()) {
         // Within a predicate that is unknown.
         return null;
       }
       throw failed;
+    } finally {
+      silent = before;
     }
   }
 
   private @Nullable Boolean anyPair(
-      PathNode.Items left, PathNode.Items right, Json current, Test test) {
-    @Nullable List<Json> lefts = operand(left, current, true);
-    @Nullable List<Json> rights = lefts == null ? null : operand(right, current, true);
+      PathNode.Items left, Supplier<List<Json>> right, Json current, Test test) {
+    @Nullable List<Json> lefts = unlessFailed(() -> items(left, current, true));
+    @Nullable List<Json> rights = lefts == null ? null : unlessFailed(right);
     if (lefts == null || rights == null) {
       return null;
     }
@@ -385,20 +424,5 @@ public final class PathEvaluation {
       case ">" -> order > 0;
       default -> order >= 0;
     };
-  }
-
-  private static boolean matches(PathNode.LikeRegex like, String text) {
-    RegexFlags flags = Objects.requireNonNull(RegexFlags.NONE.with('p'));
-    for (char flag : like.flags().toCharArray()) {
-      flags =
-          switch (flag) {
-            case 'i' -> Objects.requireNonNull(flags.with('i'));
-            case 'q' -> Objects.requireNonNull(flags.with('q'));
-            case 'm' -> Objects.requireNonNull(flags.with(flags.newlineStops() ? 'n' : 'w'));
-            case 's' -> Objects.requireNonNull(flags.with(flags.newlineAnchors() ? 'w' : 's'));
-            default -> throw SqlError.unsupported("jsonpath regular expression flag \"x\"");
-          };
-    }
-    return Regex.of(like.pattern(), flags).isIn(text);
   }
 }

@@ -6,28 +6,29 @@ import io.halcyon.sql.numeric.NumericArithmetic;
 import io.halcyon.sql.text.scalar.FloatText;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Item methods and arithmetic of paths.
+/// Item methods and arithmetic of paths. Stateless.
 final class PathMethods {
-  private final boolean strict;
+  private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
 
-  PathMethods(boolean strict) {
-    this.strict = strict;
+  private PathMethods() {}
+
+  /// Calls `double`, `abs`, `floor` or `ceiling`.
+  static Json numeric(String name, Json item) {
+    return name.equals("double")
+        ? asDouble(item)
+        : new Json.Numeral(rounded(name, number(name, item)));
   }
 
-  List<Json> call(String name, Json item) {
-    return switch (name) {
-      case "type" -> List.of(new Json.Text(typeName(item)));
-      case "size" -> List.of(size(item));
-      case "keyvalue" -> keyValues(item);
-      case "double" -> List.of(asDouble(item));
-      default -> List.of(new Json.Numeral(rounded(name, number(name, item))));
-    };
+  static Json type(Json item) {
+    return new Json.Text(typeName(item));
   }
 
   private static String typeName(Json json) {
@@ -41,19 +42,7 @@ final class PathMethods {
     };
   }
 
-  private Json size(Json item) {
-    if (item instanceof Json.Array(var elements)) {
-      return new Json.Numeral(Numeric.of(elements.size()));
-    }
-    if (strict) {
-      throw new SqlError(
-          SqlState.SQL_JSON_ARRAY_NOT_FOUND,
-          "jsonpath item method .size() can only be applied to an array");
-    }
-    return new Json.Numeral(Numeric.ONE);
-  }
-
-  private static List<Json> keyValues(Json item) {
+  static List<Json> keyValues(Json item, long id) {
     if (!(item instanceof Json.Members(var members))) {
       throw new SqlError(
           SqlState.SQL_JSON_OBJECT_NOT_FOUND,
@@ -64,47 +53,53 @@ final class PathMethods {
       SortedMap<String, Json> pair = new TreeMap<>(Json.KEY_ORDER);
       pair.put("key", new Json.Text(key));
       pair.put("value", value);
-      pair.put("id", new Json.Numeral(Numeric.ZERO));
+      pair.put("id", new Json.Numeral(Numeric.of(id)));
       pairs.add(new Json.Members(pair));
     });
     return pairs;
   }
 
+  /// A number is only checked; a string is converted as by a cast from `double precision`.
   private static Json asDouble(Json item) {
-    try {
-      return switch (item) {
-        case Json.Numeral number -> {
-          double value = FloatText.readDouble(number.value().toString());
-          yield new Json.Numeral(
-              Numeric.of(new java.math.BigDecimal(Double.toString(value)).stripTrailingZeros()));
+    return switch (item) {
+      case Json.Numeral(Numeric number) -> {
+        double value = number.decimal().doubleValue();
+        if (Double.isInfinite(value) || (value == 0 && number.signum() != 0)) {
+          throw new SqlError(
+              SqlState.NON_NUMERIC_SQL_JSON_ITEM,
+              "numeric argument of jsonpath item method .double() is out of range for type double"
+                  + " precision");
         }
-        case Json.Text(String text) -> {
-          double value = FloatText.readDouble(text);
-          if (!Double.isFinite(value)) {
-            throw nonNumeric("double", "NaN or Infinity is not allowed for ");
-          }
-          yield new Json.Numeral(
-              Numeric.of(new java.math.BigDecimal(Double.toString(value)).stripTrailingZeros()));
-        }
-        default ->
-            throw new SqlError(
-                SqlState.NON_NUMERIC_SQL_JSON_ITEM,
-                "jsonpath item method .double() can only be applied to a string or numeric value");
-      };
-    } catch (SqlError error) {
-      if (error.sqlState().equals(SqlState.INVALID_TEXT_REPRESENTATION)) {
-        throw new SqlError(
-            SqlState.NON_NUMERIC_SQL_JSON_ITEM,
-            "string argument of jsonpath item method .double() is not a valid representation of a"
-                + " double precision number");
+        yield item;
       }
-      throw error;
-    }
+      case Json.Text(String text) ->
+          new Json.Numeral(
+              Numeric.of(new BigDecimal(finiteDouble(text), DOUBLE_DIGITS).stripTrailingZeros()));
+      default ->
+          throw new SqlError(
+              SqlState.NON_NUMERIC_SQL_JSON_ITEM,
+              "jsonpath item method .double() can only be applied to a string or numeric value");
+    };
   }
 
-  private static SqlError nonNumeric(String method, String reason) {
+  private static double finiteDouble(String text) {
+    double value;
+    try {
+      value = FloatText.readDouble(text);
+    } catch (SqlError malformed) {
+      throw notDouble();
+    }
+    if (!Double.isFinite(value)) {
+      throw notDouble();
+    }
+    return value;
+  }
+
+  private static SqlError notDouble() {
     return new SqlError(
-        SqlState.NON_NUMERIC_SQL_JSON_ITEM, reason + "jsonpath item method ." + method + "()");
+        SqlState.NON_NUMERIC_SQL_JSON_ITEM,
+        "string argument of jsonpath item method .double() is not a valid representation of a"
+            + " double precision number");
   }
 
   private static Numeric number(String method, Json item) {
@@ -124,7 +119,7 @@ final class PathMethods {
     };
   }
 
-  Json signed(Json item, boolean negative) {
+  static Json signed(Json item, boolean negative) {
     if (item instanceof Json.Numeral(Numeric value)) {
       return negative ? new Json.Numeral(value.negate()) : item;
     }
@@ -133,7 +128,7 @@ final class PathMethods {
         "operand of unary jsonpath operator " + (negative ? "-" : "+") + " is not a numeric value");
   }
 
-  Json arithmetic(char operator, List<Json> lefts, List<Json> rights) {
+  static Json arithmetic(char operator, List<Json> lefts, List<Json> rights) {
     Numeric left = single("left", operator, lefts);
     Numeric right = single("right", operator, rights);
     return new Json.Numeral(

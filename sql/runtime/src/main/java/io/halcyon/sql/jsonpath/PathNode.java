@@ -1,5 +1,6 @@
 package io.halcyon.sql.jsonpath;
 
+import io.halcyon.sql.regex.Regex;
 import io.halcyon.sql.value.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,5 +83,5 @@ sealed interface PathNode {
   record StartsWith(Items whole, Items initial) implements Predicate {}
 
   /// `text like_regex "pattern" flag "flags"`.
-  record LikeRegex(Items text, String pattern, String flags) implements Predicate {}
+  record LikeRegex(Items text, String pattern, String flags, Regex regex) implements Predicate {}
 }

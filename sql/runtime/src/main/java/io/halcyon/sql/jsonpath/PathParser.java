@@ -3,6 +3,8 @@ package io.halcyon.sql.jsonpath;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.regex.Regex;
+import io.halcyon.sql.regex.RegexFlags;
 import io.halcyon.sql.text.scalar.JsonParser;
 import io.halcyon.sql.text.scalar.JsonText;
 import io.halcyon.sql.text.scalar.NumericText;
@@ -21,6 +23,9 @@ final class PathParser {
   private final String text;
   private int at;
   private int depth;
+  private int openFilters;
+  private int openSubscripts;
+  private boolean sawKeyValue;
 
   PathParser(String text) {
     ValueLimit.requireParts(text.length());
@@ -49,6 +54,10 @@ final class PathParser {
     return node instanceof PathNode.Items items
         ? items
         : new PathNode.Condition((PathNode.Predicate) node);
+  }
+
+  boolean sawKeyValue() {
+    return sawKeyValue;
   }
 
   private SqlError unexpected() {
@@ -198,7 +207,18 @@ final class PathParser {
                 "Unrecognized flag character \"" + flags.charAt(i) + "\" in LIKE_REGEX predicate.");
       }
     }
-    return new PathNode.LikeRegex(operand, pattern, flags);
+    return new PathNode.LikeRegex(operand, pattern, flags, Regex.of(pattern, regexFlags(flags)));
+  }
+
+  private static RegexFlags regexFlags(String flags) {
+    boolean literal = flags.contains("q");
+    if (flags.contains("x") && !literal) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "XQuery \"x\" flag (expanded regular expressions) is not implemented");
+    }
+    return new RegexFlags(
+        flags.contains("i"), !flags.contains("s"), flags.contains("m"), false, literal);
   }
 
   private PathNode sum() {
@@ -252,6 +272,9 @@ final class PathParser {
       return variable();
     }
     if (c == '@') {
+      if (openFilters == 0) {
+        throw new SqlError(SqlState.SYNTAX_ERROR, "@ is not allowed in root expressions");
+      }
       at++;
       return new PathNode.Current();
     }
@@ -266,6 +289,9 @@ final class PathParser {
       return exists();
     }
     if (word("last")) {
+      if (openSubscripts == 0) {
+        throw new SqlError(SqlState.SYNTAX_ERROR, "LAST is allowed only in array subscripts");
+      }
       return new PathNode.Last();
     }
     if (word("true")) {
@@ -306,7 +332,7 @@ final class PathParser {
       }
     }
     String number = text.substring(start, at);
-    if (!NumericText.isNumber(number)) {
+    if (!NumericText.isNumber(number) || number.matches("0\\d.*")) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR,
           "trailing junk after numeric literal at or near \"" + number + "\" of jsonpath input");
@@ -345,7 +371,9 @@ final class PathParser {
       } else if (c == '?') {
         at++;
         expect("(");
+        openFilters++;
         PathNode.Predicate condition = predicate(or());
+        openFilters--;
         expect(")");
         node = new PathNode.Filter(items(node), condition);
       } else {
@@ -377,6 +405,7 @@ final class PathParser {
       }
       at++;
       expect(")");
+      sawKeyValue |= name.equals("keyvalue");
       return new PathNode.Method(base, name);
     }
     return new PathNode.Member(base, name);
@@ -416,11 +445,13 @@ final class PathParser {
       at = star;
     }
     List<PathNode.Range> ranges = new ArrayList<>();
+    openSubscripts++;
     do {
       PathNode.Items from = items(sum());
       PathNode.@Nullable Items to = word("to") ? items(sum()) : null;
       ranges.add(new PathNode.Range(from, to));
     } while (symbol(","));
+    openSubscripts--;
     expect("]");
     return new PathNode.Subscript(base, List.copyOf(ranges));
   }

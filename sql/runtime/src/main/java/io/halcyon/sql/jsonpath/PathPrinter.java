@@ -149,7 +149,7 @@ final class PathPrinter {
         node(path, false);
         text.append(')');
       }
-      case PathNode.LikeRegex(var operand, String pattern, String flags) -> {
+      case PathNode.LikeRegex(var operand, String pattern, String flags, _) -> {
         text.append(brackets ? "(" : "");
         operand(operand, predicate);
         text.append(" like_regex ");

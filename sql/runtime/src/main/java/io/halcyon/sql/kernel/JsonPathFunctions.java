@@ -6,6 +6,7 @@ import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.jsonpath.PathEvaluation;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.value.Json;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +34,25 @@ final class JsonPathFunctions {
         (Json a, JsonPath path) -> match(new @Nullable Object[] {a, path, null, true}));
   }
 
-  /// Returns the items; none where an error is silent.
+  /// Returns the items; if an error is silent, those before it.
   private static List<Json> items(@Nullable Object[] a) {
-    @Nullable List<Json> items = found(a);
-    return items == null ? List.of() : items;
+    List<Json> found = new ArrayList<>();
+    var _ =
+        evaluate(
+            a,
+            (path, document, variables, silent) -> {
+              PathEvaluation.collect(path, document, variables, silent, found);
+              return true;
+            });
+    return found;
   }
 
-  /// Returns the items; null where an error is silent.
-  private static @Nullable List<Json> found(@Nullable Object[] a) {
+  private interface Evaluation {
+    boolean of(JsonPath path, Json document, @Nullable Json variables, boolean silent);
+  }
+
+  /// Returns null if an error is silent.
+  private static @Nullable Boolean evaluate(@Nullable Object[] a, Evaluation evaluation) {
     Json variables = (Json) a[2];
     boolean silent = Boolean.TRUE.equals(a[3]);
     if (variables != null && !(variables instanceof Json.Members)) {
@@ -49,8 +61,11 @@ final class JsonPathFunctions {
               "Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
     }
     try {
-      return PathEvaluation.items(
-          (JsonPath) Objects.requireNonNull(a[1]), (Json) Objects.requireNonNull(a[0]), variables);
+      return evaluation.of(
+          (JsonPath) Objects.requireNonNull(a[1]),
+          (Json) Objects.requireNonNull(a[0]),
+          variables,
+          silent);
     } catch (SqlError error) {
       if (silent && error.isOfValue()) {
         return null;
@@ -60,13 +75,12 @@ final class JsonPathFunctions {
   }
 
   private static @Nullable Boolean exists(@Nullable Object[] a) {
-    @Nullable List<Json> items = found(a);
-    return items == null ? null : (Boolean) !items.isEmpty();
+    return evaluate(a, PathEvaluation::exists);
   }
 
   private static @Nullable Boolean match(@Nullable Object[] a) {
-    @Nullable List<Json> items = found(a);
-    if (items != null && items.size() == 1) {
+    List<Json> items = items(a);
+    if (items.size() == 1) {
       if (items.getFirst() instanceof Json.Bool(boolean value)) {
         return value;
       }
@@ -74,7 +88,7 @@ final class JsonPathFunctions {
         return null;
       }
     }
-    if (items == null || Boolean.TRUE.equals(a[3])) {
+    if (Boolean.TRUE.equals(a[3])) {
       return null;
     }
     throw new SqlError(
