@@ -1,5 +1,7 @@
 package io.halcyon.sql.regex;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads bracket expressions.
@@ -28,17 +30,17 @@ final class BracketParser {
     if (negated) {
       parser.skip(1);
     }
-    CharacterSet set = _ -> false;
-    boolean first = true;
-    while (first || parser.peek() != ']') {
+    List<CharacterSet> items = new ArrayList<>();
+    while (items.isEmpty() || parser.peek() != ']') {
       if (parser.peek() < 0) {
         throw unbalanced();
       }
-      set = set.or(item());
-      first = false;
+      // A hyphen stands for itself only at either end, or as the end of a range.
+      requireRange(items.isEmpty() || !atRangeHyphen());
+      items.add(item());
     }
     parser.skip(1);
-    CharacterSet cased = parser.oneOf(set).set();
+    CharacterSet cased = CharacterSet.union(items);
     if (!negated) {
       return new Node.One(cased);
     }
@@ -57,22 +59,33 @@ final class BracketParser {
         return shorthand;
       }
     }
+    boolean equivalenceClass = parser.startsWith("[=");
     int from = character();
-    if (parser.peek() != '-' || parser.peekAhead(1) == ']') {
-      return CharacterSet.of(from);
+    if (equivalenceClass || !atRangeHyphen()) {
+      return parser.setOf(from);
     }
     parser.skip(1);
     if (parser.peek() < 0) {
       throw unbalanced();
     }
-    if (parser.startsWith("[:")) {
-      throw RegexParser.invalid("invalid character range");
-    }
+    requireRange(!parser.startsWith("[:") && !parser.startsWith("[="));
+    requireRange(
+        parser.peek() != '\\' || RegexEscapes.shorthand(parser.peekAhead(1), false) == null);
     int to = character();
-    if (to < from) {
+    requireRange(from <= to);
+    return parser.flags().ignoreCase()
+        ? CaseVariants.ofRange(from, to)
+        : CharacterSet.range(from, to);
+  }
+
+  private boolean atRangeHyphen() {
+    return parser.peek() == '-' && parser.peekAhead(1) != ']';
+  }
+
+  private static void requireRange(boolean valid) {
+    if (!valid) {
       throw RegexParser.invalid("invalid character range");
     }
-    return CharacterSet.range(from, to);
   }
 
   private int character() {

@@ -1,5 +1,7 @@
 package io.halcyon.sql.regex;
 
+import java.util.List;
+
 /// A set of characters.
 @FunctionalInterface
 interface CharacterSet {
@@ -13,8 +15,16 @@ interface CharacterSet {
     return c -> c >= from && c <= to;
   }
 
-  default CharacterSet or(CharacterSet other) {
-    return c -> contains(c) || other.contains(c);
+  static CharacterSet union(List<CharacterSet> sets) {
+    CharacterSet[] all = sets.toArray(CharacterSet[]::new);
+    return c -> {
+      for (CharacterSet set : all) {
+        if (set.contains(c)) {
+          return true;
+        }
+      }
+      return false;
+    };
   }
 
   default CharacterSet negated() {
@@ -23,12 +33,6 @@ interface CharacterSet {
 
   default CharacterSet without(int excluded) {
     return c -> c != excluded && contains(c);
-  }
-
-  /// Returns the set with the other case of each character.
-  default CharacterSet ignoringCase() {
-    return c ->
-        contains(c) || contains(Character.toLowerCase(c)) || contains(Character.toUpperCase(c));
   }
 
   /// Only those that numbers are read from.

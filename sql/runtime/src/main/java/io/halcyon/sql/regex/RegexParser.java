@@ -276,12 +276,11 @@ final class RegexParser {
   }
 
   private Node one(int c) {
-    CharacterSet set = CharacterSet.of(c);
-    return new Node.One(flags.ignoreCase() ? set.ignoringCase() : set);
+    return new Node.One(setOf(c));
   }
 
-  Node.One oneOf(CharacterSet set) {
-    return new Node.One(flags.ignoreCase() ? set.ignoringCase() : set);
+  CharacterSet setOf(int c) {
+    return flags.ignoreCase() ? CaseVariants.of(c) : CharacterSet.of(c);
   }
 
   private Node group() {
