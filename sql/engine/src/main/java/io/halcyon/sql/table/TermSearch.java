@@ -19,6 +19,9 @@ record TermSearch(List<Long> terms, int needed) {
   /// Beyond so many, further terms that rows must have leave out too few to be worth reading.
   private static final int ALL_MAX = 32;
 
+  /// A `tsquery` with more alternatives is checked against every row.
+  private static final int ANY_MAX = 2_048;
+
   /// Returns the search for rows that have all; null if there are none, since any row has those.
   static @Nullable TermSearch allOf(Collection<Long> terms) {
     List<Long> some = terms.stream().distinct().limit(ALL_MAX).toList();
@@ -59,19 +62,28 @@ record TermSearch(List<Long> terms, int needed) {
         }
         yield allOf(one.all());
       }
-      case TsQuery.Pair pair -> {
-        TermSearch left = of(pair.left(), part);
-        TermSearch right = of(pair.right(), part);
-        if (pair.joint() != TsQuery.Joint.OR) {
-          yield both(Arrays.asList(left, right));
+      case TsQuery.Pair outermost -> {
+        List<TsQuery.Pair> chain = outermost.chain();
+        TermSearch search = of(chain.getFirst().left(), part);
+        for (TsQuery.Pair pair : chain) {
+          TermSearch right = of(pair.right(), part);
+          search =
+              pair.joint() == TsQuery.Joint.OR
+                  ? either(search, right)
+                  : both(Arrays.asList(search, right));
         }
-        yield left == null || right == null
-            ? null
-            : new TermSearch(
-                Stream.concat(left.terms.stream(), right.terms.stream()).distinct().toList(),
-                Math.min(left.needed, right.needed));
+        yield search;
       }
     };
+  }
+
+  private static @Nullable TermSearch either(
+      @Nullable TermSearch left, @Nullable TermSearch right) {
+    return left == null || right == null || left.terms.size() + right.terms.size() > ANY_MAX
+        ? null
+        : new TermSearch(
+            Stream.concat(left.terms.stream(), right.terms.stream()).distinct().toList(),
+            Math.min(left.needed, right.needed));
   }
 
   /// @param searches null for one that finds all rows

@@ -7,8 +7,11 @@ import io.halcyon.sql.value.TsQuery.Joint;
 import io.halcyon.sql.value.TsVector;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// `tsvector` and `tsquery` in PostgreSQL's binary format, in which they are also stored.
 /// Stateless.
@@ -66,39 +69,73 @@ public final class SearchBytes {
         out.bytes(new byte[] {OPERATOR, NOT});
         write(not.operand(), out);
       }
-      case TsQuery.Pair pair -> {
-        out.bytes(new byte[] {OPERATOR, (byte) (JOINTS.indexOf(pair.joint()) + 2)});
-        if (pair.joint() == Joint.PHRASE) {
-          sixteen(pair.distance(), out);
+      case TsQuery.Pair outermost -> {
+        List<TsQuery.Pair> chain = outermost.chain();
+        for (TsQuery.Pair pair : chain.reversed()) {
+          out.bytes(new byte[] {OPERATOR, (byte) (JOINTS.indexOf(pair.joint()) + 2)});
+          if (pair.joint() == Joint.PHRASE) {
+            sixteen(pair.distance(), out);
+          }
+          write(pair.right(), out);
         }
-        write(pair.right(), out);
-        write(pair.left(), out);
+        write(chain.getFirst().left(), out);
       }
+    }
+  }
+
+  /// An operator whose operands are being read, the right one first.
+  private static final class Pending {
+    private final @Nullable Joint joint;
+    private final int distance;
+    private @Nullable TsQuery right;
+
+    /// @param joint null for a negation
+    Pending(@Nullable Joint joint, int distance) {
+      this.joint = joint;
+      this.distance = distance;
+    }
+
+    /// Takes the next operand; returns the query if that was the last.
+    @Nullable TsQuery take(TsQuery operand) {
+      if (joint == null) {
+        return operand.not();
+      }
+      if (right == null) {
+        right = operand;
+        return null;
+      }
+      return operand.joined(joint, distance, right);
     }
   }
 
   /// @throws java.nio.BufferUnderflowException if it ends too soon
   public static TsQuery readQuery(ByteBuffer in) {
-    return in.getInt() == 0 ? new TsQuery.Empty() : query(in, 0);
-  }
-
-  private static TsQuery query(ByteBuffer in, int depth) {
-    int kind = in.get();
-    int detail = in.get();
-    require(depth < TsQuery.NODES_MAX);
-    if (kind == TERM) {
+    if (in.getInt() == 0) {
+      return new TsQuery.Empty();
+    }
+    Deque<Pending> pending = new ArrayDeque<>();
+    for (int nodes = 1; ; nodes++) {
+      require(nodes <= TsQuery.NODES_MAX);
+      int kind = in.get();
+      int detail = in.get();
+      if (kind != TERM) {
+        require(kind == OPERATOR && detail >= NOT && detail < JOINTS.size() + 2);
+        Joint joint = detail == NOT ? null : JOINTS.get(detail - 2);
+        pending.push(new Pending(joint, joint == Joint.PHRASE ? in.getChar() : 0));
+        continue;
+      }
       boolean prefix = in.get() != 0;
-      return new TsQuery.Term(text(in), prefix, detail & 0xF);
+      TsQuery complete = new TsQuery.Term(text(in), prefix, detail & 0xF);
+      while (complete != null) {
+        if (pending.isEmpty()) {
+          return complete;
+        }
+        complete = pending.element().take(complete);
+        if (complete != null) {
+          pending.pop();
+        }
+      }
     }
-    require(kind == OPERATOR && detail >= NOT && detail < JOINTS.size() + 2);
-    if (detail == NOT) {
-      return query(in, depth + 1).not();
-    }
-    Joint joint = JOINTS.get(detail - 2);
-    int distance = joint == Joint.PHRASE ? in.getChar() : 0;
-    TsQuery right = query(in, depth + 1);
-    // Operands that wait for their partners count, too.
-    return query(in, depth + right.nodes()).joined(joint, distance, right);
   }
 
   private static void sixteen(int value, ByteSink out) {

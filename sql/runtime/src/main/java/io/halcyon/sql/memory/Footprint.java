@@ -51,7 +51,7 @@ public final class Footprint {
       case Numeric number -> OBJECT_BYTES + digits(number);
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
       case TsVector vector -> OBJECT_BYTES * (1 + 3L * vector.lexemes().size() + vector.words());
-      case TsQuery query -> OBJECT_BYTES * (1 + 2L * query.nodes());
+      case TsQuery query -> OBJECT_BYTES * (1 + 2L * query.nodes()) + query.chars();
       case Ranges ranges -> of(ranges);
       case Row row -> OBJECT_BYTES + of(row.values());
       case Json json -> of(json);

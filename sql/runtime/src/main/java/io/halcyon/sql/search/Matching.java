@@ -80,14 +80,29 @@ public final class Matching {
       case TsQuery.Empty _ -> false;
       case Term term -> document.positions(term) != null;
       case TsQuery.Not not -> !holds(not.operand(), document);
-      case Pair pair ->
-          switch (pair.joint()) {
-            case OR -> holds(pair.left(), document) || holds(pair.right(), document);
-            case AND -> holds(pair.left(), document) && holds(pair.right(), document);
-            case PHRASE ->
-                Objects.requireNonNullElse(find(pair, document), Found.NOWHERE).anywhere();
-          };
+      case Pair pair -> holds(pair.chain(), document);
     };
+  }
+
+  private boolean holds(List<Pair> chain, Document document) {
+    spend(chain.size());
+    // The outermost phrase contains all that comes before it.
+    int phrase = chain.size() - 1;
+    while (phrase >= 0 && chain.get(phrase).joint() != Joint.PHRASE) {
+      phrase--;
+    }
+    boolean holds =
+        phrase < 0
+            ? holds(chain.getFirst().left(), document)
+            : Objects.requireNonNullElse(find(chain.get(phrase), document), Found.NOWHERE)
+                .anywhere();
+    for (int i = phrase + 1; i < chain.size(); i++) {
+      Pair pair = chain.get(i);
+      if (holds == (pair.joint() == Joint.AND)) {
+        holds = holds(pair.right(), document);
+      }
+    }
+    return holds;
   }
 
   /// Returns null if that depends on positions which are not known.
@@ -105,7 +120,14 @@ public final class Matching {
             ? null
             : new Found(operand.ends(), !operand.negated(), operand.width());
       }
-      case Pair pair -> find(pair, find(pair.left(), document), find(pair.right(), document));
+      case Pair outermost -> {
+        List<Pair> chain = outermost.chain();
+        Found found = find(chain.getFirst().left(), document);
+        for (Pair pair : chain) {
+          found = find(pair, found, find(pair.right(), document));
+        }
+        yield found;
+      }
     };
   }
 

@@ -77,18 +77,26 @@ public final class SearchText {
       }
       case TsQuery.Not not -> write(not.operand(), true, out.append('!'));
       case Pair pair -> {
-        Joint joint = pair.joint();
         out.append(enclosed ? "( " : "");
-        write(pair.left(), isLooser(pair.left(), joint), out);
-        out.append(
-            switch (joint) {
-              case OR -> " | ";
-              case AND -> " & ";
-              case PHRASE -> pair.distance() == 1 ? " <-> " : " <" + pair.distance() + "> ";
-            });
-        write(pair.right(), isLooser(pair.right(), joint) || joint == Joint.PHRASE, out);
+        write(pair.chain(), out);
         out.append(enclosed ? " )" : "");
       }
+    }
+  }
+
+  private static void write(List<Pair> chain, StringBuilder out) {
+    chain.forEach(pair -> out.append(isLooser(pair.left(), pair.joint()) ? "( " : ""));
+    write(chain.getFirst().left(), false, out);
+    for (Pair pair : chain) {
+      Joint joint = pair.joint();
+      out.append(isLooser(pair.left(), joint) ? " )" : "");
+      out.append(
+          switch (joint) {
+            case OR -> " | ";
+            case AND -> " & ";
+            case PHRASE -> pair.distance() == 1 ? " <-> " : " <" + pair.distance() + "> ";
+          });
+      write(pair.right(), isLooser(pair.right(), joint) || joint == Joint.PHRASE, out);
     }
   }
 

@@ -6,17 +6,36 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A `tsquery`. Immutable.
 public sealed interface TsQuery extends Comparable<TsQuery> {
-  /// So that no walk over one runs out of stack.
-  int NODES_MAX = 2_048;
+  /// Keeps the width of a phrase within an `int`.
+  int NODES_MAX = 131_072;
+
+  /// Of all lexemes together.
+  int CHARS_MAX = 1 << 22;
+
+  /// So that no walk over a query runs out of stack. Walks follow left operands in a loop (see
+  /// {@link Pair#chain}), so only right operands and negations count.
+  int DEPTH_MAX = 2_048;
 
   /// Of a phrase.
   int DISTANCE_MAX = 1 << 14;
 
   /// Returns how many terms and operators it has.
   int nodes();
+
+  /// Returns the length of all its lexemes.
+  default int chars() {
+    return 0;
+  }
+
+  /// Returns how deep right operands and negations are nested.
+  default int depth() {
+    return 0;
+  }
 
   /// Asks for nothing, and nothing matches it. It is never a part of another.
   record Empty() implements TsQuery {
@@ -42,10 +61,15 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     public int nodes() {
       return 1;
     }
+
+    @Override
+    public int chars() {
+      return lexeme.length();
+    }
   }
 
   /// Made by {@link #not}.
-  record Not(TsQuery operand, int nodes) implements TsQuery {}
+  record Not(TsQuery operand, int nodes, int chars, int depth) implements TsQuery {}
 
   /// What joins two, from the loosest to the tightest.
   enum Joint {
@@ -57,11 +81,54 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
   /// Made by {@link #joined}.
   ///
   /// @param distance of a phrase: how many positions the right begins behind the end of the left
-  record Pair(Joint joint, int distance, TsQuery left, TsQuery right, int nodes)
-      implements TsQuery {}
+  record Pair(
+      Joint joint, int distance, TsQuery left, TsQuery right, int nodes, int chars, int depth)
+      implements TsQuery {
+    /// Returns the pairs that are nested as left operands, from the innermost to this one. The
+    /// query of a long text is one such chain.
+    public List<Pair> chain() {
+      if (!(left instanceof Pair)) {
+        return List.of(this);
+      }
+      List<Pair> chain = new ArrayList<>();
+      for (TsQuery next = this; next instanceof Pair pair; next = pair.left) {
+        chain.add(pair);
+      }
+      return chain.reversed();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Pair pair
+          && nodes == pair.nodes
+          && operators().equals(pair.operators())
+          && operands().equals(pair.operands());
+    }
+
+    @Override
+    public int hashCode() {
+      return operands().hashCode();
+    }
+
+    private List<Map.Entry<Joint, Integer>> operators() {
+      return chain().stream().map(pair -> Map.entry(pair.joint, pair.distance)).toList();
+    }
+
+    private List<TsQuery> operands() {
+      List<Pair> chain = chain();
+      List<TsQuery> operands = new ArrayList<>(List.of(chain.getFirst().left));
+      chain.forEach(pair -> operands.add(pair.right));
+      return operands;
+    }
+
+    @Override
+    public String toString() {
+      return SearchText.write(this);
+    }
+  }
 
   default TsQuery not() {
-    return nodes() == 0 ? this : new Not(this, bounded(nodes() + 1));
+    return nodes() == 0 ? this : bounded(new Not(this, nodes() + 1, chars(), depth() + 1));
   }
 
   /// Returns it joined with another; one that is empty is left out.
@@ -72,7 +139,15 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
       return nodes() == 0 ? right : this;
     }
     int kept = joint == Joint.PHRASE ? requireDistance(distance) : 0;
-    return new Pair(joint, kept, this, right, bounded(nodes() + right.nodes() + 1));
+    return bounded(
+        new Pair(
+            joint,
+            kept,
+            this,
+            right,
+            nodes() + right.nodes() + 1,
+            chars() + right.chars(),
+            Math.max(depth(), right.depth() + 1)));
   }
 
   /// @throws SqlError 22023 if no phrase may have it
@@ -86,13 +161,17 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     return distance;
   }
 
-  private static int bounded(int nodes) {
-    if (nodes > NODES_MAX) {
+  private static TsQuery bounded(TsQuery query) {
+    if (query.nodes() > NODES_MAX || query.chars() > CHARS_MAX) {
       throw new SqlError(
           SqlState.STATEMENT_TOO_COMPLEX,
-          "a tsquery may have %d terms and operators".formatted(NODES_MAX));
+          "a tsquery may have %d terms and operators, and %d characters in its terms"
+              .formatted(NODES_MAX, CHARS_MAX));
     }
-    return nodes;
+    if (query.depth() > DEPTH_MAX) {
+      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "tsquery is nested too deeply");
+    }
+    return query;
   }
 
   /// Returns all terms, the negated ones too, from left to right.
