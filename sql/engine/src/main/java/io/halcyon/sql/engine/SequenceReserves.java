@@ -6,6 +6,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,24 +48,32 @@ final class SequenceReserves {
   ///
   /// @param now null if the caller may learn of others at any time
   /// @param waiting as of {@link Sequences#next}
-  long[] next(SequenceDescriptor sequence, int count, @Nullable Knowledge now, Runnable waiting) {
+  /// @param drawn as of {@link Sequences#next}
+  long[] next(
+      SequenceDescriptor sequence,
+      int count,
+      @Nullable Knowledge now,
+      Runnable waiting,
+      LongConsumer drawn) {
     if (count > 1 || !Objects.equals(now, since)) {
       giveBack();
       since = now;
     }
     if (now == null || count > 1 || sequence.cache() > 1) {
-      return sequences.next(sequence, count, waiting);
+      return sequences.next(sequence, count, waiting, drawn);
     }
     Use use = uses.computeIfAbsent(sequence, _ -> new Use());
     if (++use.calls <= CALLS_MIN) {
-      return sequences.next(sequence, count, waiting);
+      return sequences.next(sequence, count, waiting, drawn);
     }
     Sequences.Block reserve = use.reserve;
     if (reserve == null || reserve.isEmpty()) {
       reserve = sequences.reserve(sequence, Math.min(RESERVE_MAX, 2 * use.calls));
       use.reserve = reserve;
     }
-    return new long[] {reserve.take()};
+    long value = reserve.take();
+    drawn.accept(value);
+    return new long[] {value};
   }
 
   /// Gives back what is left; the statement has ended, or is about to learn something.

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Values of sequences. They are taken outside the caller's transaction, so that nobody waits for
@@ -129,7 +130,8 @@ final class Sequences {
   /// Returns the next values.
   ///
   /// @param meanwhile is run now and then while another caller takes values; may throw
-  long[] next(SequenceDescriptor sequence, int count, Runnable meanwhile) {
+  /// @param drawn is given the last value that was taken, also if taking the others then fails
+  long[] next(SequenceDescriptor sequence, int count, Runnable meanwhile, LongConsumer drawn) {
     Counter counter = counter(sequence);
     Order own = new Order(sequence, count);
     synchronized (counter) {
@@ -148,6 +150,9 @@ final class Sequences {
     } finally {
       synchronized (counter) {
         counter.waiting.remove(own);
+        if (own.filled > 0) {
+          drawn.accept(own.values[own.filled - 1]);
+        }
       }
     }
   }

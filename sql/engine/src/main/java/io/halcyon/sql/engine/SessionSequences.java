@@ -63,10 +63,15 @@ final class SessionSequences {
     if (rights != null) {
       requireUse(sequence, rights);
     }
-    long[] values = reserves.next(sequence, count, known, waiting);
-    taken.put(sequence.id(), values[count - 1]);
-    last = sequence.id();
-    return values;
+    return reserves.next(
+        sequence,
+        count,
+        known,
+        waiting,
+        value -> {
+          taken.put(sequence.id(), value);
+          last = sequence.id();
+        });
   }
 
   private void requireWritable(SequenceDescriptor sequence, String function) {
@@ -107,8 +112,8 @@ final class SessionSequences {
     last = null;
   }
 
-  long last() {
-    Long value = last == null ? null : taken.get(last);
+  long last(CatalogSnapshot catalog) {
+    Long value = last == null || catalog.find(last) == null ? null : taken.get(last);
     if (value == null) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");

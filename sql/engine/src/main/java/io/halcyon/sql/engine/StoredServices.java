@@ -464,7 +464,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
 
   @Override
   public long lastValue() {
-    return sequences.last();
+    return sequences.last(view().snapshot());
   }
 
   @Override

@@ -152,7 +152,19 @@ final class InsertBinder {
       }
       List<BoundExpression> cells = new ArrayList<>(width);
       for (int i = 0; i < width; i++) {
-        cells.add(cell(row.get(i), expressions, insert.overriding(), aim, ordinals.get(i)));
+        int ordinal = ordinals.get(i);
+        BoundExpression cell = cell(row.get(i), expressions, insert.overriding(), aim, ordinal);
+        boolean overridden =
+            insert.overriding() == DataStatement.Overriding.USER
+                && aim.target().kinds().get(ordinal).isIdentity();
+        // The column takes its default in any case. PostgreSQL evaluates the unused expressions
+        // only in a list of several rows.
+        boolean unused =
+            overridden && (written.size() == 1 || row.get(i) instanceof Expression.Default);
+        cells.add(
+            unused && !SetCalls.occurIn(cell)
+                ? new BoundExpression.Constant(cell.at(), cell.type(), -1, null)
+                : cell);
       }
       rows.add(cells);
     }
