@@ -46,7 +46,7 @@ final class PgStatistics {
                     .set("schemaname", catalog.schemaName(table.schema()))
                     .set("tablename", table.name())
                     .set("attname", column.name())
-                    .set("inherited", false);
+                    .set("inherited", table.partitioned());
             spread(found, known.rows(), column.sqlType(), session, rows);
           }
         }
