@@ -198,6 +198,7 @@ final class ConstraintMaker {
       placement.requireOfTable(table, key.parameters(), constraint.at());
     }
     LocalOption.refuseForConstraint(key.parameters());
+    AccessMethod.BTREE.requireParameters(key.parameters());
     if (key.index() != null) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,

@@ -14,7 +14,6 @@ import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /// `EXCLUDE`: the index that an exclusion constraint is
@@ -23,21 +22,17 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
 
   /// Returns the table's next index.
   IndexDescriptor index(Constraint constraint, Constraint.Exclusion written, String name) {
-    String method = Objects.requireNonNullElse(written.method(), "btree");
-    if (!Set.of("btree", "hash", "gist", "spgist").contains(method)) {
-      throw Set.of("gin", "brin").contains(method)
-          ? new SqlError(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              "access method \"%s\" does not support exclusion constraints".formatted(method))
-          : new SqlError(
-              SqlState.UNDEFINED_OBJECT, "access method \"%s\" does not exist".formatted(method));
-    }
+    AccessMethod method = AccessMethod.named(written.method());
+    method.refuseIf(
+        !Set.of(AccessMethod.BTREE, AccessMethod.HASH, AccessMethod.GIST, AccessMethod.SPGIST)
+            .contains(method),
+        "exclusion constraints");
+    TableStatement.CreateIndex create = asIndex(constraint, written, name);
+    method.requireAbilities(create);
     LocalOption.refuseForConstraint(written.parameters());
     new TablePlacement(schema).requireOfTable(table, written.parameters(), constraint.at());
-    IndexMethod.BTREE.requireIdle(written.parameters(), constraint.at());
-    IndexDescriptor plain =
-        new IndexMaker(schema)
-            .described(asIndex(constraint, written, name), IndexMethod.BTREE, table);
+    method.requireParameters(written.parameters());
+    IndexDescriptor plain = new IndexMaker(schema).described(create, IndexMethod.BTREE, table);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     for (IndexDescriptor.Part part : plain.parts()) {
       Constraint.ExclusionElement element = written.elements().get(parts.size());
@@ -46,7 +41,8 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
       }
       parts.add(
           part.excluding(
-              new Exclusion(operator(element, part.typeIn(table), method), parts.size())));
+              new Exclusion(
+                  operator(element, part.typeIn(table), method.sqlName()), parts.size())));
     }
     parts.sort(Comparator.comparing(IndexDescriptor.Part::operator));
     return IndexMaker.placed(table, plain.withParts(parts))
@@ -67,7 +63,7 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
             false,
             null,
             null),
-        null,
+        written.method(),
         Lists.map(written.elements(), Constraint.ExclusionElement::element),
         false,
         written.parameters(),

@@ -2,6 +2,7 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -11,6 +12,7 @@ import io.halcyon.sql.privilege.Authority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// `ALTER INDEX` with statistics targets and storage parameters. Like {@link StorageHints}, they
 /// are validated and have no effect.
@@ -37,11 +39,30 @@ record IndexHints(Schema schema) {
       if (action instanceof AlterAction.NumberedStatistics statistics) {
         statistics(table, index, statistics);
       } else if (action instanceof AlterAction.Options options) {
-        IndexMethod method = index.inverted() ? IndexMethod.GIN : IndexMethod.BTREE;
-        new StorageHints(schema).take(options.options(), method.idleParameters()::contains);
+        parameters(index, options);
       }
     }
     return true;
+  }
+
+  private void parameters(IndexDescriptor index, AlterAction.Options action) {
+    for (Option option : action.options()) {
+      if (LocalOption.is(option) || index.vector() != null) {
+        throw SqlError.unsupported(
+            "storage parameter \"%s\"".formatted(option.name()), option.at());
+      }
+    }
+    if (action.reset()) {
+      new StorageHints(schema).reset(action.options());
+      return;
+    }
+    // The access method that was asked for is not stored: any that leads to such an index counts.
+    Stream<AccessMethod> methods =
+        index.inverted()
+            ? Stream.of(AccessMethod.GIN, AccessMethod.GIST)
+            : Stream.of(AccessMethod.BTREE, AccessMethod.BRIN, AccessMethod.GIST);
+    new StorageHints(schema)
+        .set(action.options(), methods.flatMap(each -> each.parameters().stream()).toList());
   }
 
   private static boolean isHint(AlterAction action) {
@@ -51,11 +72,7 @@ record IndexHints(Schema schema) {
 
   private void statistics(
       TableDescriptor table, IndexDescriptor index, AlterAction.NumberedStatistics action) {
-    if (action.target() < -1) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "statistics target %d is too low".formatted(action.target()));
-    }
+    new StorageHints(schema).statistics(action.target());
     List<Integer> columns = new ArrayList<>(index.writtenColumns());
     columns.addAll(index.include());
     if (action.column() < 1 || action.column() > columns.size()) {
@@ -72,6 +89,5 @@ record IndexHints(Schema schema) {
                   .formatted(table.columnById(column).name(), index.name()))
           .withHint("Alter statistics on table column instead.");
     }
-    schema.remark("SET STATISTICS has no effect");
   }
 }

@@ -122,7 +122,7 @@ final class IndexMaker {
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
-      parts.add(method.classed(collatedPart(element, table, expressions), element, table));
+      parts.add(method.classed(collatedPart(element, table, expressions), element, create, table));
       names.add(nameOf(element));
     }
     VectorIndexOptions.Method ofVectors = method.ofVectors();

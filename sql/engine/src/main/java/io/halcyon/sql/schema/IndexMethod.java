@@ -1,9 +1,7 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.IndexElement;
-import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -11,13 +9,9 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,57 +35,42 @@ enum IndexMethod {
   ///
   /// @throws SqlError 0A000 if there is none, or it cannot do what else is said
   static IndexMethod of(TableStatement.CreateIndex create, Schema schema) {
-    String asked = Objects.requireNonNullElse(create.method(), "btree");
+    AccessMethod asked = AccessMethod.named(create.method());
+    asked.requireAbilities(create);
+    asked.requireParameters(create.parameters());
     IndexMethod method =
         switch (asked) {
-          case "btree", "hash", "brin" -> BTREE;
-          case "gin" -> GIN;
-          case "hnsw" -> HNSW;
-          case "ivfflat" -> IVFFLAT;
-          default -> {
-            if (asked.matches("(sp)?gist")
-                && Lists.any(create.elements(), each -> typeOf(each, create, schema).isRanges())) {
+          case BTREE, HASH, BRIN -> BTREE;
+          case GIN -> GIN;
+          case HNSW -> HNSW;
+          case IVFFLAT -> IVFFLAT;
+          case GIST, SPGIST -> {
+            if (Lists.any(create.elements(), each -> typeOf(each, create, schema).isRanges())) {
               yield BTREE;
             }
-            if (!asked.equals("gist")
+            if (asked != AccessMethod.GIST
                 || !create.elements().stream()
                     .allMatch(each ->
                         isOfTrigrams(each)
                             || Set.of(Types.TSVECTOR, Types.HSTORE)
                                 .contains(typeOf(each, create, schema)))) {
-              throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
+              throw SqlError.unsupported("index method \"" + asked.sqlName() + "\"", create.at())
                   .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
             }
             yield GIN;
           }
         };
-    String name = method.name().toLowerCase(Locale.ROOT);
-    if (!name.equals(asked)) {
-      schema.remark("an index by method \"%s\" is made as a %s".formatted(asked, name));
+    AccessMethod used = method.accessMethod();
+    if (used != asked) {
+      schema.remark(
+          "an index by method \"%s\" is made as a %s".formatted(asked.sqlName(), used.sqlName()));
+      used.requireAbilities(create);
     }
-    method.requireIdle(create.parameters(), create.at());
-    method.refuseIf(create.unique(), "unique indexes");
-    method.refuseIf(!create.parameters().include().isEmpty(), "included columns");
-    method.refuseIf(method != GIN && create.elements().size() > 1, "multicolumn indexes");
     return method;
   }
 
-  /// Requires that the parameters of an index ask for nothing that would matter, except `local`.
-  void requireIdle(Constraint.IndexParameters parameters, Position at) {
-    for (var option : parameters.options()) {
-      if (ofVectors() == null
-          && !idleParameters().contains(option.name())
-          && !LocalOption.is(option)) {
-        throw SqlError.unsupported("index parameter \"" + option.name() + "\"", at);
-      }
-    }
-  }
-
-  /// Returns those about pages and buffers, of which there are none.
-  Set<String> idleParameters() {
-    return this == GIN
-        ? Set.of("fastupdate", "gin_pending_list_limit")
-        : Set.of("fillfactor", "deduplicate_items", "pages_per_range", "autosummarize");
+  private AccessMethod accessMethod() {
+    return AccessMethod.valueOf(name());
   }
 
   private static boolean isOfTrigrams(IndexElement element) {
@@ -107,34 +86,22 @@ enum IndexMethod {
         .type();
   }
 
-  private void refuseIf(boolean asked, String what) {
-    if (asked && this != BTREE) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "access method \"%s\" does not support %s"
-              .formatted(name().toLowerCase(Locale.ROOT), what));
-    }
-  }
-
   /// Returns a part with its operator class; {@link VectorIndexDefinition} gives that of vectors.
   IndexDescriptor.Part classed(
-      IndexDescriptor.Part part, IndexElement element, TableDescriptor table) {
+      IndexDescriptor.Part part,
+      IndexElement element,
+      TableStatement.CreateIndex create,
+      TableDescriptor table) {
     SqlType type = part.typeIn(table);
-    refuseIf(type.isNondeterministic(), "nondeterministic collations");
-    // The length of signatures is about pages, too.
-    if (Lists.any(element.classOptions(), option -> !option.name().equals("siglen"))) {
-      throw SqlError.unsupported("an option of an operator class", element.at());
-    }
-    String name = element.operatorClass() == null ? null : element.operatorClass().last();
+    OperatorClassRules rules = new OperatorClassRules(AccessMethod.named(create.method()));
     if (this == BTREE) {
-
-      if (name != null && (!name.endsWith("_ops") || name.endsWith("_trgm_ops"))) {
-        throw noClass(name);
-      }
+      rules.requireOrdered(element, type, create.unique());
+      rules.requireOptions(element);
       return part;
     }
-    refuseIf(element.direction() != SortItem.Direction.DEFAULT, "ASC/DESC options");
-    refuseIf(element.nulls() != SortItem.NullsOrder.DEFAULT, "NULLS FIRST/LAST options");
+    accessMethod().refuseIf(type.isNondeterministic(), "nondeterministic collations");
+    rules.requireOptions(element);
+    String name = element.operatorClass() == null ? null : element.operatorClass().last();
     if (ofVectors() != null) {
       return part;
     }
@@ -144,15 +111,8 @@ enum IndexMethod {
     OperatorClass named =
         isOfTrigrams(element) ? OperatorClass.GIN_TRGM_OPS : OperatorClass.named(name, type);
     if (named == null) {
-      throw noClass(name);
+      throw rules.method().noClass(name);
     }
     return part.inverted(named);
-  }
-
-  private SqlError noClass(String name) {
-    return new SqlError(
-        SqlState.UNDEFINED_OBJECT,
-        "operator class \"%s\" does not exist for access method \"%s\""
-            .formatted(name, name().toLowerCase(Locale.ROOT)));
   }
 }

@@ -120,7 +120,7 @@ final class TableAlterer {
         if (hint instanceof AlterAction.ColumnChange change) {
           var _ = required(table, change.column());
         }
-        new StorageHints(schema).take(hint);
+        new StorageHints(schema).take(hint, table);
       }
       case AlterAction.ColumnChange change -> change(table, change);
       case AlterAction.AlterConstraint(_, String name, var said) ->

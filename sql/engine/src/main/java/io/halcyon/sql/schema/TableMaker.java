@@ -52,7 +52,8 @@ final class TableMaker {
 
   String create(TableStatement.CreateTable create) {
     refuse(create);
-    new StorageHints(schema).take(create.parameters().options());
+    new StorageHints(schema)
+        .takeOfTable(create.parameters().options(), create.partitionBy() != null);
     SchemaDescriptor place =
         schema.placeTable(create.name(), create.persistence(), create.ifNotExists());
     if (place == null) {
@@ -358,6 +359,7 @@ final class TableMaker {
       List<ColumnDescriptor> columns,
       TableStatement.TableParameters parameters,
       @Nullable Materialized view) {
+    new StorageHints(schema).takeOfTable(parameters.options(), false);
     TableDescriptor plain = new TableDescriptor(schema.newId(), place.id(), name, columns);
     TableDescriptor table =
         placed(

@@ -14,14 +14,12 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.role.ReadingGuard;
-import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.Types;
+import io.halcyon.sql.text.scalar.BooleanText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -152,19 +150,23 @@ record ViewMaker(Schema schema) {
   private static ViewDescriptor with(ViewDescriptor view, List<Option> said, boolean reset) {
     Map<String, Boolean> options = new HashMap<>(view.options());
     CheckOption check = view.check();
+    if (reset) {
+      StorageParameter.requireNoValues(said);
+    } else {
+      StorageParameter.require(
+          Lists.filter(said, option -> !option.name().equals(ViewDescriptor.CHECK)),
+          List.of(
+              StorageParameter.bool(ViewDescriptor.BARRIER),
+              StorageParameter.bool(ViewDescriptor.INVOKER)));
+    }
     for (Option option : said) {
       String name = option.name();
       if (name.equals(ViewDescriptor.CHECK)) {
         check = reset ? null : check(text(option));
       } else if (reset) {
         options.remove(name);
-      } else if (name.equals(ViewDescriptor.BARRIER) || name.equals(ViewDescriptor.INVOKER)) {
-        options.put(
-            name,
-            (Boolean) TextFormats.read(Types.BOOL, -1, text(option), SessionContext.FOR_TEXTS));
       } else {
-        throw new SqlError(
-            SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"%s\"".formatted(name));
+        options.put(name, BooleanText.read(text(option)));
       }
     }
     return view.with(options, check);
