@@ -121,6 +121,9 @@ public final class AnswerCorpus {
           "text-extensions",
           "cursors",
           "posix-zones",
+          "boundaries",
+          "index-definitions",
+          "failed-statements",
           "settings",
           "unchecked",
           "introspection");

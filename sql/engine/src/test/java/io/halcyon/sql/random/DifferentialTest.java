@@ -42,4 +42,19 @@ class DifferentialTest {
           .isEmpty();
     }
   }
+
+  @Test
+  @Tag("manual")
+  @EnabledIfSystemProperty(
+      named = Servers.POSTGRES,
+      matches = "\\d+",
+      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+  void boundaryValuesAndFailuresHavePostgresqlsAnswers() throws IOException {
+    try (Servers servers = new Servers()) {
+      assertThat(
+              BoundaryDifferential.differences(
+                  servers.postgres(), servers.halcyon(), Servers.firstSeed(), Servers.queries()))
+          .isEmpty();
+    }
+  }
 }
