@@ -39,6 +39,7 @@ public final class Feed implements AutoCloseable {
     this.session = session;
     this.spec = spec;
     this.position = spec.position();
+    spec.tables().forEach(Text::wellFormed);
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
     this.stream =
         new LastingStream<>(session, silence, router -> session.watches().open(router, request()));
@@ -159,6 +160,11 @@ public final class Feed implements AutoCloseable {
         event.getKey().toByteArray(),
         event.hasAfter() ? event.getAfter().toByteArray() : null,
         event.hasBefore() ? event.getBefore().toByteArray() : null);
+  }
+
+  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  public boolean isClosed() {
+    return stream.isClosed();
   }
 
   /// Ends the feed; a waiting {@link #next} returns empty. Any number of times.

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.ProtectFeedRequest;
-import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -313,7 +312,7 @@ public final class HalcyonClient implements AutoCloseable {
   /// closed.
   public Watch watch(WatchSpec spec, WatchListener listener) {
     Watch watch = watch(spec);
-    Threads.start("halcyon-watch", () -> watch.run(listener));
+    session.listen(() -> watch.run(listener));
     return watch;
   }
 
@@ -337,16 +336,23 @@ public final class HalcyonClient implements AutoCloseable {
     }
     calls.read(
         UnaryMethod.PROTECT_FEED,
-        ProtectFeedRequest.newBuilder().setName(name).setPosition(position).build());
+        ProtectFeedRequest.newBuilder()
+            .setName(Text.wellFormed(name))
+            .setPosition(position)
+            .build());
   }
 
   /// Releases a protection of [#protectFeed], if it exists.
   public void releaseFeed(String name) {
-    calls.read(UnaryMethod.PROTECT_FEED, ProtectFeedRequest.newBuilder().setName(name).build());
+    calls.read(
+        UnaryMethod.PROTECT_FEED,
+        ProtectFeedRequest.newBuilder().setName(Text.wellFormed(name)).build());
   }
 
-  /// Fails what is under way with `Unavailable` (writes that were sent: `Ambiguous`), ends watches
-  /// and disconnects.
+  /// Fails what is under way with `Unavailable` (writes that were sent: `Ambiguous`), ends watches,
+  /// feeds and SQL sessions, and disconnects. The leases that the client renews are revoked, which
+  /// releases their locks; [Lease#lost] and [WatchListener#failed] report it. Waits up to two
+  /// seconds for the revocations, and as long for listeners to return.
   @Override
   public void close() {
     sql.close();

@@ -24,9 +24,11 @@ public final class HeldLock implements AutoCloseable {
     locks.proclaim(fence, value);
   }
 
-  /// Releases the lock, or resigns; nothing happens if it is lost.
+  /// Releases the lock, or resigns; nothing happens if it is lost or the client is closed.
   @Override
   public void close() {
-    locks.release(fence.name(), lease, fence.token());
+    if (!locks.isClientClosed()) {
+      locks.release(fence.name(), lease, fence.token());
+    }
   }
 }

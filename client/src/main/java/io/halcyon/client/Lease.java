@@ -2,17 +2,19 @@ package io.halcyon.client;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// A lease that the client renews three times per time to live, until it is closed or lost.
-/// Thread-safe.
+/// A lease that the client renews three times per time to live, until it is closed or lost. Closing
+/// the client revokes it too. Thread-safe.
 public final class Lease implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Lease.class);
   private static final int RENEWALS_PER_TTL = 3;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -23,6 +25,8 @@ public final class Lease implements AutoCloseable {
   private final CompletableFuture<Failure> lost = new CompletableFuture<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicBoolean revoked = new AtomicBoolean();
+
+  private volatile boolean endsWithClient;
 
   /// Counted from before the request was sent, so it ends no later than the cluster's count.
   private volatile long validUntilNanos;
@@ -37,7 +41,7 @@ public final class Lease implements AutoCloseable {
 
   static Lease start(Leases leases, Session session, long id, Duration ttl, long sentNanos) {
     Lease lease = new Lease(leases, session, id, ttl, sentNanos);
-    Threads.start("halcyon-lease", lease::keepAlive);
+    session.renew(lease, lease::keepAlive);
     return lease;
   }
 
@@ -52,7 +56,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /// Returns a future that completes with the reason when the lease is found to have ended, or
-  /// could not be renewed within its time to live. [#close] does not complete it.
+  /// could not be renewed within its time to live, and when the client is closed. [#close] does not
+  /// complete it.
   public CompletableFuture<Failure> lost() {
     return lost.copy();
   }
@@ -76,6 +81,25 @@ public final class Lease implements AutoCloseable {
     }
     if (reason != null && closed.getCount() > 0) {
       lost.complete(reason);
+    }
+    if (endsWithClient) {
+      try {
+        close();
+      } catch (HalcyonException e) {
+        log.atWarn()
+            .addKeyValue("lease", id)
+            .addKeyValue("problem", e.getMessage())
+            .log("a lease could not be revoked when its client closed; it will expire");
+      }
+    }
+  }
+
+  /// Tells the holder that the lease ends, and then has the renewing thread revoke it.
+  void clientCloses() {
+    if (closed.getCount() > 0) {
+      lost.complete(Session.CLOSED);
+      endsWithClient = true;
+      stopRenewing();
     }
   }
 

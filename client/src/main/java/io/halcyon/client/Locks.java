@@ -1,6 +1,5 @@
 package io.halcyon.client;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -53,9 +52,9 @@ public final class Locks {
     boolean waits = patience.toMillis() > 0;
     AcquireRequest.Builder request =
         AcquireRequest.newBuilder()
-            .setName(ByteString.copyFromUtf8(name))
+            .setName(Text.byteString(name))
             .setLease(lease)
-            .setValue(ByteString.copyFromUtf8(value))
+            .setValue(Text.byteString(value))
             .setOnlyIfFree(!waits);
     AcquireResponse response;
     try {
@@ -114,12 +113,16 @@ public final class Locks {
   boolean release(String name, long lease, long token) {
     ReleaseRequest request =
         ReleaseRequest.newBuilder()
-            .setName(ByteString.copyFromUtf8(name))
+            .setName(Text.byteString(name))
             .setLease(lease)
             .setToken(token)
             .setRequestId(calls.nextId())
             .build();
     return calls.write(UnaryMethod.RELEASE, request).getReleased();
+  }
+
+  boolean isClientClosed() {
+    return calls.session().isClosed();
   }
 
   /// Replaces the holder's value.
@@ -130,15 +133,14 @@ public final class Locks {
         UnaryMethod.PROCLAIM,
         ProclaimRequest.newBuilder()
             .setFence(fence.message())
-            .setValue(ByteString.copyFromUtf8(value))
+            .setValue(Text.byteString(value))
             .setRequestId(calls.nextId())
             .build());
   }
 
   /// Returns who holds a lock; empty if it is free.
   public Optional<Holder> holder(String name) {
-    GetHolderRequest request =
-        GetHolderRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).build();
+    GetHolderRequest request = GetHolderRequest.newBuilder().setName(Text.byteString(name)).build();
     return holder(name, calls.read(UnaryMethod.GET_HOLDER, request));
   }
 

@@ -1,6 +1,5 @@
 package io.halcyon.client;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.proto.v1.LockHolder;
 import io.halcyon.proto.v1.ObserveRequest;
 import java.time.Duration;
@@ -26,10 +25,7 @@ public final class Observation implements AutoCloseable {
     this.session = session;
     this.name = name;
     ObserveRequest request =
-        ObserveRequest.newBuilder()
-            .setName(ByteString.copyFromUtf8(name))
-            .setHeartbeats(true)
-            .build();
+        ObserveRequest.newBuilder().setName(Text.byteString(name)).setHeartbeats(true).build();
     this.stream =
         new LastingStream<>(session, SILENCE, router -> session.watches().open(router, request));
   }
@@ -56,6 +52,11 @@ public final class Observation implements AutoCloseable {
         return Optional.of(new Change(Locks.holder(name, message)));
       }
     }
+  }
+
+  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  public boolean isClosed() {
+    return stream.isClosed();
   }
 
   @Override

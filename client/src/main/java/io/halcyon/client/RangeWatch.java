@@ -81,6 +81,11 @@ public final class RangeWatch implements AutoCloseable {
     return changes;
   }
 
+  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  public boolean isClosed() {
+    return stream.isClosed();
+  }
+
   @Override
   public void close() {
     stream.close();

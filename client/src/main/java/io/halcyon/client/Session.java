@@ -36,6 +36,9 @@ final class Session implements AutoCloseable {
   /// Enough for 100,000 calls a second that take 20 ms each.
   static final int WINDOW_PER_CONNECTION = 2048;
 
+  /// How long closing waits for leases to be revoked, and again for listeners to return.
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+
   private static final ThreadLocal<@Nullable String> INHERITED_TRACE = new ThreadLocal<>();
   static final Failure CLOSED = new Failure.Unavailable("the client is closed");
 
@@ -57,6 +60,10 @@ final class Session implements AutoCloseable {
   private final HalcyonException tooMany;
   private final Set<Call> pausing = ConcurrentHashMap.newKeySet();
   private final Set<LastingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
+  private final Set<Lease> renewedLeases = ConcurrentHashMap.newKeySet();
+  private final ClientThreads renewers = new ClientThreads("halcyon-lease");
+  private final ClientThreads listeners = new ClientThreads("halcyon-watch");
+  private final AtomicBoolean closeBegun = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CountDownLatch closing = new CountDownLatch(1);
   private final RandomGenerator random = Randomness.unseeded(); // guarded by itself
@@ -289,15 +296,42 @@ final class Session implements AutoCloseable {
     openStreams.remove(stream);
   }
 
+  /// Runs the renewal of a lease on a thread of its own.
+  void renew(Lease lease, Runnable renewal) {
+    renewedLeases.add(lease);
+    if (closeBegun.get()) {
+      lease.clientCloses();
+    }
+    renewers.start(() -> {
+      try {
+        renewal.run();
+      } finally {
+        renewedLeases.remove(lease);
+      }
+    });
+  }
+
+  /// Runs the listener of a watch on a thread of its own.
+  void listen(Runnable listener) {
+    listeners.start(listener);
+  }
+
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
+    if (closeBegun.compareAndSet(false, true)) {
+      // The revocations need the connections, and the event loop to be free.
+      Duration wait = inLoop() ? Duration.ZERO : CLOSE_WAIT;
+      renewedLeases.forEach(Lease::clientCloses);
+      renewers.awaitEnd(wait);
+      closed.set(true);
       closing.countDown();
       openStreams.forEach(LastingStream::close);
       routers.close();
       channels.close();
       pausing.forEach(this::abandon);
       loops.close();
+      renewers.awaitEnd(wait);
+      listeners.awaitEnd(wait);
     }
   }
 }

@@ -1,12 +1,67 @@
 package io.halcyon.client;
 
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.HalcyonException;
 import java.nio.charset.StandardCharsets;
 
-/// Keys and values given as text are UTF-8.
+/// Encodes text as UTF-8. Java and protobuf would write `?` for an unpaired surrogate, so that
+/// different keys became the same; such text is refused.
 final class Text {
+  private static final String CHARACTER_NOT_IN_REPERTOIRE = "22021";
+
   private Text() {}
 
+  /// @throws HalcyonException `Invalid` if the text has an unpaired surrogate
   static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+    return wellFormed(text).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// @throws HalcyonException `Invalid` if the text has an unpaired surrogate
+  static ByteString byteString(String text) {
+    return ByteString.copyFromUtf8(wellFormed(text));
+  }
+
+  /// Returns its argument.
+  ///
+  /// @throws HalcyonException `Invalid` if the text has an unpaired surrogate
+  static String wellFormed(String text) {
+    int at = unpairedSurrogate(text);
+    if (at >= 0) {
+      throw Limits.invalid(
+          "text has an unpaired surrogate, which UTF-8 cannot encode: " + describe(text, at));
+    }
+    return text;
+  }
+
+  /// Returns text that is to be sent as SQL, where NUL is not allowed either.
+  ///
+  /// @param place names the text in the error
+  /// @throws SqlException 22021 if the text has a NUL or an unpaired surrogate
+  static String forSql(String text, String place) {
+    int nul = text.indexOf(0);
+    int at = nul >= 0 ? nul : unpairedSurrogate(text);
+    if (at >= 0) {
+      throw SqlException.of(
+          CHARACTER_NOT_IN_REPERTOIRE,
+          "invalid character for encoding \"UTF8\" in " + place + ": " + describe(text, at));
+    }
+    return text;
+  }
+
+  private static String describe(String text, int at) {
+    return "U+%04X at index %d".formatted((int) text.charAt(at), at);
+  }
+
+  /// Returns the index of the first one; -1 if there is none.
+  private static int unpairedSurrogate(String text) {
+    for (int at = 0; at < text.length(); at++) {
+      if (Character.isSurrogate(text.charAt(at))) {
+        if (!Character.isSupplementaryCodePoint(text.codePointAt(at))) {
+          return at;
+        }
+        at++;
+      }
+    }
+    return -1;
   }
 }

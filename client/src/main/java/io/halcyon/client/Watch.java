@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Changes as they happen, in timestamp order, without gap or duplicate.
 ///
@@ -22,16 +24,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// {@link #next} and {@link #poll} are for one thread; {@link #close} for any.
 public final class Watch implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Watch.class);
   private static final Duration FOREVER = Duration.ofDays(365);
   private static final Duration SILENCE_MARGIN = Duration.ofSeconds(5);
   private static final int SILENT_INTERVALS = 3;
 
+  private final Session session;
   private final WatchSpec spec;
   private final LastingStream<WatchResponse> stream;
   private volatile long resolved;
+  private volatile boolean closedByOwner;
   private long delivered;
 
   Watch(Session session, WatchSpec spec) {
+    this.session = session;
     this.spec = spec;
     this.resolved = spec.after().packed();
     this.delivered = resolved;
@@ -121,24 +127,51 @@ public final class Watch implements AutoCloseable {
     };
   }
 
+  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  public boolean isClosed() {
+    return stream.isClosed();
+  }
+
   /// Ends the watch; a waiting {@link #next} returns empty. Any thread, any number of times.
   @Override
   public void close() {
+    closedByOwner = true;
     stream.close();
   }
 
-  /// Feeds a listener until the watch ends.
+  /// Feeds a listener until the watch ends, and tells it why unless {@link #close} ended it.
   void run(WatchListener listener) {
+    Failure failure;
     try {
-      Optional<WatchBatch> batch = next();
-      while (batch.isPresent()) {
-        listener.changed(batch.get());
-        batch = next();
-      }
+      failure = deliverAll(listener);
     } catch (HalcyonException e) {
-      listener.failed(e.failure());
+      failure = e.failure();
     } finally {
-      close();
+      stream.close();
     }
+    if (failure != null) {
+      listener.failed(failure);
+    }
+  }
+
+  /// Returns why the watch has ended; null if its owner has closed it.
+  private @Nullable Failure deliverAll(WatchListener listener) {
+    for (Optional<WatchBatch> batch = next(); batch.isPresent(); batch = next()) {
+      try {
+        listener.changed(batch.get());
+      } catch (RuntimeException | Error e) {
+        // Most listeners are lambdas, whose `failed` does nothing.
+        log.atWarn().setCause(e).log("a watch ended because its listener threw");
+        return e instanceof HalcyonException known
+            ? known.failure()
+            : new Failure.Internal("the watch's listener threw " + e);
+      }
+    }
+    if (closedByOwner) {
+      return null;
+    }
+    return session.isClosed()
+        ? Session.CLOSED
+        : new Failure.Unavailable("the thread of the watch's listener was interrupted");
   }
 }

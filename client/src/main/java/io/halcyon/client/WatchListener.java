@@ -7,7 +7,7 @@ import io.halcyon.core.failure.Failure;
 public interface WatchListener {
   void changed(WatchBatch batch);
 
-  /// The watch cannot go on (the point to resume from was collected, the request is wrong); not
-  /// called when it is closed.
+  /// The watch has ended: the point to resume from was collected, the request is wrong, [#changed]
+  /// has thrown, or the client was closed. Called at most once, and not for [Watch#close].
   default void failed(Failure failure) {}
 }

@@ -173,4 +173,49 @@ class WatchIT {
         .setTimestamp(timestamp)
         .build();
   }
+
+  /// Records its failures.
+  private record Listener(Runnable onChange, BlockingQueue<Failure> failures)
+      implements WatchListener {
+    Listener(Runnable onChange) {
+      this(onChange, new LinkedBlockingQueue<>());
+    }
+
+    @Override
+    public void changed(WatchBatch batch) {
+      onChange.run();
+    }
+
+    @Override
+    public void failed(Failure failure) {
+      failures.add(failure);
+    }
+  }
+
+  @Test
+  void aListenerThatThrowsIsToldThatItsWatchHasEnded() throws Exception {
+    Listener listener =
+        new Listener(() -> {
+          throw new AssertionError("once");
+        });
+    Watch watch = client.watch(WatchSpec.key("k"), listener);
+    opened().responses().onNext(response(3, 3));
+    assertThat(listener.failures().poll(20, TimeUnit.SECONDS))
+        .isEqualTo(
+            new Failure.Internal("the watch's listener threw java.lang.AssertionError: once"));
+    assertThat(watch.isClosed()).isTrue();
+  }
+
+  @Test
+  void closingTheClientTellsTheListenersOfOpenWatches() throws Exception {
+    Listener ofOpen = new Listener(() -> {});
+    Listener ofClosed = new Listener(() -> {});
+    Watch open = client.watch(WatchSpec.key("k"), ofOpen);
+    client.watch(WatchSpec.key("k"), ofClosed).close();
+    client.close();
+    assertThat(ofOpen.failures().poll(20, TimeUnit.SECONDS))
+        .isEqualTo(new Failure.Unavailable("the client is closed"));
+    assertThat(ofClosed.failures()).isEmpty();
+    assertThat(open.isClosed()).isTrue();
+  }
 }

@@ -14,9 +14,14 @@ public final class Threads {
 
   /// Runs a task on a new thread.
   public static void start(String name, Runnable task) {
+    unstarted(name, task).start();
+  }
+
+  /// Returns a new thread for a task, for the caller to start.
+  public static Thread unstarted(String name, Runnable task) {
     Thread thread = FACTORY.newThread(task);
     thread.setName(name);
-    thread.start();
+    return thread;
   }
 
   /// Returns an executor that runs each task on a new virtual thread. For servers: needs Java 21.

@@ -420,4 +420,24 @@ class LeasesIT {
     assertThat(kv(2, "delete-range")).contains("--all");
     assertThat(kv(0, "delete-range --prefix cli/")).startsWith("deleted 1");
   }
+
+  @Test
+  void closingAClientRevokesTheLeasesThatItRenews() {
+    HalcyonClient closed = HalcyonClient.connect(cluster.routerAddress()).withTimeout(PATIENCE);
+    Lease renewed = closed.leases().grant(LONG);
+    Lease left = closed.leases().grant(LONG);
+    left.stopRenewing();
+    HeldLock lock = closed.locks().lock("closing", renewed.id());
+
+    closed.close();
+
+    assertThat(renewed.isAlive()).isFalse();
+    assertThat(renewed.lost())
+        .isCompletedWithValue(new Failure.Unavailable("the client is closed"));
+    assertThat(client.locks().holder("closing")).isEmpty();
+    assertThat(client.leases().timeToLive(renewed.id())).isEmpty();
+    assertThat(client.leases().revoke(left.id())).isTrue();
+    lock.close();
+    renewed.close();
+  }
 }
