@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Errors as messages.
 final class Errors {
+  private static final int CHARS_MAX = 1 << 20;
+
   private Errors() {}
 
   /// @param sql the text that its position is in
@@ -14,7 +16,7 @@ final class Errors {
     SqlErrorDetail.Builder detail =
         SqlErrorDetail.newBuilder()
             .setCode(error.sqlState())
-            .setMessage(error.message())
+            .setMessage(shortened(error.message()))
             .setPosition(error.position(sql));
     set(error.detail(), detail::setDetail);
     set(error.hint(), detail::setHint);
@@ -32,7 +34,12 @@ final class Errors {
 
   private static void set(@Nullable String value, Consumer<String> setter) {
     if (value != null) {
-      setter.accept(value);
+      setter.accept(shortened(value));
     }
+  }
+
+  /// An error may quote a value of any size, and still has to fit into a message.
+  private static String shortened(String text) {
+    return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
   }
 }

@@ -1,12 +1,14 @@
 package io.halcyon.router.sql;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.proto.v1.SqlColumn;
 import io.halcyon.proto.v1.SqlColumns;
 import io.halcyon.proto.v1.SqlRows;
 import io.halcyon.proto.v1.SqlTypeInfo;
 import io.halcyon.proto.v1.SqlValues;
+import io.halcyon.rpc.FrameMethods;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -26,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class RowMessages {
   private static final int MESSAGE_BYTES = 256 << 10;
 
-  /// Less than what clients accept as one message.
-  private static final int ROW_BYTES_MAX = 15 << 20;
+  /// What clients accept as one message, and no less than they can send in one.
+  private static final int ROW_BYTES_MAX = FrameMethods.FRAME_BYTES_MAX;
+
+  /// The most that a message spends on one value besides its bytes, if it has only one row.
+  private static final int VALUE_OVERHEAD = 20;
 
   private final List<Column> columns = new ArrayList<>();
   private long bytes;
@@ -61,22 +66,28 @@ final class RowMessages {
   /// @throws SqlError if a row is too large to be sent
   void send(Batch batch, Consumer<SqlRows> sink) {
     for (int row = 0; row < batch.size(); row++) {
-      long before = bytes;
+      long rowBytes = 0;
       for (int i = 0; i < columns.size(); i++) {
         Vector values = batch.columns().get(i);
-        bytes += columns.get(i).add(rows, values.isNull(row) ? null : values.get(row));
+        rowBytes += columns.get(i).stage(values.isNull(row) ? null : values.get(row));
       }
-      if (bytes - before > ROW_BYTES_MAX) {
+      long alone = rowBytes + (long) VALUE_OVERHEAD * columns.size();
+      if (alone > ROW_BYTES_MAX) {
         throw new SqlError(
                 SqlState.PROGRAM_LIMIT_EXCEEDED,
-                "a row of %d bytes is larger than a message may be".formatted(bytes - before))
-            .withHint("Select less, or use the PostgreSQL protocol.");
+                "a result row of %d bytes exceeds the gRPC limit of %d bytes"
+                    .formatted(alone, ROW_BYTES_MAX))
+            .withHint(
+                "Read it in parts with substr, with COPY TO, or over the PostgreSQL protocol.");
       }
-      rows++;
-      // The next row may be as large as a row can be.
-      if (bytes >= MESSAGE_BYTES) {
+      if (rows > 0 && bytes + rowBytes > MESSAGE_BYTES) {
         flush(sink);
       }
+      for (Column column : columns) {
+        column.addStaged(rows);
+      }
+      bytes += rowBytes;
+      rows++;
     }
     if (rows > 0) {
       flush(sink);
@@ -116,6 +127,7 @@ final class RowMessages {
     private final SessionContext context;
     private SqlValues.Builder values = SqlValues.newBuilder();
     private final BitSet nulls = new BitSet();
+    private @Nullable Object staged;
 
     Column(SqlType type, boolean asText, SessionContext context) {
       this.type = type;
@@ -123,39 +135,43 @@ final class RowMessages {
       this.context = context;
     }
 
-    /// @return about how many bytes were added
-    long add(int row, @Nullable Object value) {
+    /// Converts the value of the next row, and returns about how many bytes it takes.
+    long stage(@Nullable Object value) {
+      staged = value;
+      return switch (kind) {
+        case INTEGERS, DOUBLES -> Long.BYTES;
+        case BOOLEANS -> 1;
+        case BLOBS -> value == null ? 2 : ((Bytes) value).array().length + 4L;
+        case TEXTS -> {
+          if (value == null) {
+            yield 2;
+          }
+          String text = TextFormats.write(type, value, context);
+          staged = text;
+          yield CodedOutputStream.computeStringSizeNoTag(text) + 1L;
+        }
+      };
+    }
+
+    void addStaged(int row) {
+      Object value = staged;
       if (value == null) {
         nulls.set(row);
       }
-      return switch (kind) {
-        case INTEGERS -> {
-          long number = value == null ? 0 : ((Number) value).longValue();
-          values.getIntegersBuilder().addValues(number);
-          yield Long.BYTES;
-        }
-        case DOUBLES -> {
-          values.getDoublesBuilder().addValues(value == null ? 0 : (Double) value);
-          yield Double.BYTES;
-        }
-        case BOOLEANS -> {
-          values.getBooleansBuilder().addValues(value != null && (Boolean) value);
-          yield 1;
-        }
-        case BLOBS -> {
-          ByteString blob =
-              value == null
-                  ? ByteString.EMPTY
-                  : UnsafeByteOperations.unsafeWrap(((Bytes) value).array());
-          values.getBlobsBuilder().addValues(blob);
-          yield blob.size() + 4L;
-        }
-        case TEXTS -> {
-          String text = value == null ? "" : TextFormats.write(type, value, context);
-          values.getTextsBuilder().addValues(text);
-          yield text.length() * 3L / 2 + 4;
-        }
-      };
+      switch (kind) {
+        case INTEGERS ->
+            values.getIntegersBuilder().addValues(value == null ? 0 : ((Number) value).longValue());
+        case DOUBLES -> values.getDoublesBuilder().addValues(value == null ? 0 : (Double) value);
+        case BOOLEANS -> values.getBooleansBuilder().addValues(value != null && (Boolean) value);
+        case BLOBS ->
+            values
+                .getBlobsBuilder()
+                .addValues(
+                    value == null
+                        ? ByteString.EMPTY
+                        : UnsafeByteOperations.unsafeWrap(((Bytes) value).array()));
+        case TEXTS -> values.getTextsBuilder().addValues(value == null ? "" : (String) value);
+      }
     }
 
     SqlValues take() {
