@@ -45,7 +45,7 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<Optional<Entry>> get(String key) {
-    return get(Text.utf8(key));
+    return encoding(() -> get(Text.utf8(key)));
   }
 
   /// Reads a key, and tells in which snapshot.
@@ -70,7 +70,7 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<HlcTimestamp> put(String key, String value) {
-    return put(Text.utf8(key), Text.utf8(value));
+    return encoding(() -> put(Text.utf8(key), Text.utf8(value)));
   }
 
   /// Writes a key that expires.
@@ -85,7 +85,7 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<DeleteResult> delete(String key) {
-    return delete(Text.utf8(key));
+    return encoding(() -> delete(Text.utf8(key)));
   }
 
   /// Adds to a decimal integer value; an absent key counts as zero.
@@ -94,7 +94,7 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<IncrementResult> increment(String key, long delta) {
-    return increment(Text.utf8(key), delta);
+    return encoding(() -> increment(Text.utf8(key), delta));
   }
 
   /// Writes several keys atomically, on whatever shards they are.
@@ -121,8 +121,18 @@ public final class AsyncClient {
 
   public CompletableFuture<Boolean> compareAndSet(
       String key, @Nullable String expected, String value) {
-    return compareAndSet(
-        Text.utf8(key), expected == null ? null : Text.utf8(expected), Text.utf8(value));
+    return encoding(() ->
+        compareAndSet(
+            Text.utf8(key), expected == null ? null : Text.utf8(expected), Text.utf8(value)));
+  }
+
+  /// Makes a call whose text arguments are encoded first; their refusal fails the future.
+  private static <T> CompletableFuture<T> encoding(Supplier<CompletableFuture<T>> call) {
+    try {
+      return call.get();
+    } catch (HalcyonException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /// Reads one page of a scan.

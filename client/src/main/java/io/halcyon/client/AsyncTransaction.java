@@ -207,18 +207,21 @@ public final class AsyncTransaction {
   }
 
   public CompletableFuture<Void> savepoint(String name) {
-    return done(
-        () -> TxnRequest.newBuilder().setSavepoint(TxnSavepoint.newBuilder().setName(name)));
+    return done(() ->
+        TxnRequest.newBuilder()
+            .setSavepoint(TxnSavepoint.newBuilder().setName(Text.wellFormed(name))));
   }
 
   public CompletableFuture<Void> rollbackTo(String name) {
-    return done(
-        () -> TxnRequest.newBuilder().setRollbackTo(TxnRollbackTo.newBuilder().setName(name)));
+    return done(() ->
+        TxnRequest.newBuilder()
+            .setRollbackTo(TxnRollbackTo.newBuilder().setName(Text.wellFormed(name))));
   }
 
   public CompletableFuture<Void> release(String name) {
-    return done(
-        () -> TxnRequest.newBuilder().setRelease(TxnReleaseSavepoint.newBuilder().setName(name)));
+    return done(() ->
+        TxnRequest.newBuilder()
+            .setRelease(TxnReleaseSavepoint.newBuilder().setName(Text.wellFormed(name))));
   }
 
   /// Commits. The future only fails if the call was wrong; every outcome is a value.

@@ -1,7 +1,5 @@
 package io.halcyon.client;
 
-import com.google.protobuf.ByteString;
-
 /// A lock's name with the fencing token of one holder. A write that is conditioned on it takes
 /// effect only while the lock is held under that token. It may be handed to other processes.
 ///
@@ -9,7 +7,7 @@ import com.google.protobuf.ByteString;
 public record Fence(String name, long token) {
   io.halcyon.proto.v1.Fence message() {
     return io.halcyon.proto.v1.Fence.newBuilder()
-        .setName(ByteString.copyFromUtf8(name))
+        .setName(Text.byteString(name))
         .setToken(token)
         .build();
   }

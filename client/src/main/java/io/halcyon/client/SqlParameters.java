@@ -138,6 +138,9 @@ final class SqlParameters {
   }
 
   private static SqlParameter text(int type, String text) {
-    return SqlParameter.newBuilder().setType(type).setText(text).build();
+    return SqlParameter.newBuilder()
+        .setType(type)
+        .setText(Text.forSql(text, "a parameter"))
+        .build();
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.proto.v1.SqlSetting;
+import io.halcyon.rpc.FrameMethods;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -121,13 +122,17 @@ public final class SqlSession implements AutoCloseable {
 
   /// Opens the session; to be called once.
   void open() {
+    options
+        .settings()
+        .forEach((name, value) ->
+            Text.forSql(value, "setting " + Text.forSql(name, "a setting's name")));
     SqlAnswer answer =
         ask(
             SqlRequest.newBuilder()
                 .setOpen(
                     SqlOpen.newBuilder()
-                        .setUser(options.user())
-                        .setDatabase(options.database())
+                        .setUser(Text.forSql(options.user(), "the user name"))
+                        .setDatabase(Text.forSql(options.database(), "the database name"))
                         .putAllSettings(options.settings())),
             false,
             SqlDeadline.NONE);
@@ -190,7 +195,8 @@ public final class SqlSession implements AutoCloseable {
   public SqlStatementInfo describe(String sql) {
     SqlAnswer answer =
         ask(
-            SqlRequest.newBuilder().setDescribe(SqlDescribe.newBuilder().setSql(sql)),
+            SqlRequest.newBuilder()
+                .setDescribe(SqlDescribe.newBuilder().setSql(Text.forSql(sql, "the statement"))),
             false,
             deadline.started());
     SqlDescription description = SqlDescription.getDefaultInstance();
@@ -264,7 +270,10 @@ public final class SqlSession implements AutoCloseable {
 
   private SqlRequest.Builder request(String sql) {
     SqlRequest.Builder request = SqlRequest.newBuilder();
-    request.getExecuteBuilder().setSql(sql).setResetSession(resetAfterNext);
+    request
+        .getExecuteBuilder()
+        .setSql(Text.forSql(sql, "the statement"))
+        .setResetSession(resetAfterNext);
     resetAfterNext = false;
     return request;
   }
@@ -333,8 +342,15 @@ public final class SqlSession implements AutoCloseable {
     within.requireTimeLeft();
     String sql = request.getExecute().getSql();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, sql, mayChange, within);
+    SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
+    if (message.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
+      throw SqlException.of(
+          "54000",
+          "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
+              .formatted(message.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
+    }
     clean = false;
-    stream.send(request.setId(lastId).setTraceparent(traceparent.get()).build());
+    stream.send(message);
     current = answer;
     return answer;
   }

@@ -55,7 +55,7 @@ public record TransactionOptions(
   }
 
   static void requireLabel(String label) {
-    if (label.length() > LABEL_MAX) {
+    if (Text.wellFormed(label).length() > LABEL_MAX) {
       throw new IllegalArgumentException(
           "label must have at most " + LABEL_MAX + " characters: " + label.length());
     }

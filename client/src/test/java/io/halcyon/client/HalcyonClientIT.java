@@ -215,4 +215,30 @@ class HalcyonClientIT {
     }
     throw new AssertionError("the call succeeded");
   }
+
+  @Test
+  void textWithAnUnpairedSurrogateIsRefusedRatherThanTakenForAQuestionMark() {
+    client.put("k?", "kept");
+    for (String bad : List.of("k\uD800", "k\uDC00", "\uDC00\uD800", "\uD800\uD800\uDC00")) {
+      List<Runnable> calls =
+          List.of(
+              () -> client.put(bad, "v"),
+              () -> client.put("k?", bad),
+              () -> client.get(bad),
+              () -> client.delete(bad),
+              () -> client.batch(Write.put(bad, "v")),
+              () -> client.scan(Scan.prefix(bad)),
+              () -> client.watch(WatchSpec.prefix(bad)),
+              () -> client.feed(FeedSpec.of(List.of(bad), List.of())),
+              () -> client.releaseFeed(bad),
+              () -> client.locks().lock(bad, 1),
+              () -> client.locks().campaign("name", 1, bad),
+              () -> client.locks().observe(bad));
+      calls.forEach(call -> assertThat(failureOf(call)).isInstanceOf(Failure.Invalid.class));
+      assertThat(client.async().put(bad, "v")).isCompletedExceptionally();
+    }
+    assertThat(client.get("k?").map(Entry::text)).hasValue("kept");
+    client.put("\0\uD83D\uDE00", "\0");
+    assertThat(client.get("\0\uD83D\uDE00").map(Entry::text)).hasValue("\0");
+  }
 }

@@ -38,7 +38,12 @@ record Parameters(List<SqlParameter> given) {
   private static @Nullable Object value(
       SqlParameter parameter, SqlType type, int number, SqlSession session) {
     return switch (parameter.getValueCase()) {
-      case TEXT -> ClientParameters.value(type, parameter.getText(), session);
+      case TEXT -> {
+        if (parameter.getText().indexOf(0) >= 0) {
+          throw TextValidation.containsNul("Parameter $" + number);
+        }
+        yield ClientParameters.value(type, parameter.getText(), session);
+      }
       case BYTES -> {
         if (!type.equals(Types.BYTEA)) {
           throw new SqlError(

@@ -216,6 +216,7 @@ public final class SqlConversation implements OpenSession.Control {
     Caller named = new Caller(user, caller.authenticated(), caller.from());
     OpenSession shown;
     try {
+      TextValidation.require(open);
       shown = services.session(named, open.getDatabase(), open.getSettingsMap(), processId, this);
     } catch (SqlError e) {
       send(first.getId(), SqlEnd.newBuilder().setError(Errors.detail(e, "")).build());
@@ -320,6 +321,7 @@ public final class SqlConversation implements OpenSession.Control {
       if (cancelled.remove(id) || gone || dismissal != null) {
         throw SqlError.cancelled();
       }
+      TextValidation.require(sql, "The statement");
       shown.room().awaitParsing(sql);
       if (request.hasExecute()) {
         shown.run(sql, request.getTraceparent(), () -> execute(execute, session, client));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grpc.ManagedChannel;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlColumn;
@@ -16,6 +17,15 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.client.SqlSession.Transaction;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.SqlDescribe;
+import io.halcyon.proto.v1.SqlExecute;
+import io.halcyon.proto.v1.SqlGrpc;
+import io.halcyon.proto.v1.SqlOpen;
+import io.halcyon.proto.v1.SqlParameter;
+import io.halcyon.proto.v1.SqlRequest;
+import io.halcyon.proto.v1.SqlResponse;
+import io.halcyon.rpc.Channels;
+import io.halcyon.rpc.EventLoops;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.ByteArrayInputStream;
@@ -585,5 +595,80 @@ class SqlClientIT {
     String running = "SELECT FROM pg_stat_activity WHERE state = 'active' AND query LIKE $1";
     assertThat(sql.query(running, "%" + sleep)).isEmpty();
     assertThat(hasty.withoutDeadline().query("SELECT pg_sleep(0.4)")).hasSize(1);
+  }
+
+  @Test
+  void theClientRefusesTextThatSqlCannotHold() {
+    for (String bad : List.of("a\0b", "a\uD800", "\uDC00b")) {
+      failsWith("22021", () -> sql.query("SELECT '" + bad + "'"));
+      failsWith("22021", () -> sql.query("SELECT $1::text", bad));
+      failsWith("22021", () -> sql.query("SELECT $1::text[]", List.of(List.of(bad))));
+      failsWith("22021", () -> sql.with(SqlOptions.DEFAULT.with("app.x", bad)).query("SELECT 1"));
+    }
+    byte[] zero = {0};
+    assertThat(sql.query("SELECT $1", zero).getFirst().getBytes(0)).isEqualTo(zero);
+  }
+
+  @Test
+  void theRouterRefusesNulFromAnyClient() throws Exception {
+    SqlRequest open = SqlRequest.newBuilder().setOpen(SqlOpen.getDefaultInstance()).build();
+    SqlExecute.Builder withParameter =
+        SqlExecute.newBuilder()
+            .setSql("SELECT $1::text[]")
+            .addParameters(SqlParameter.newBuilder().setText("{a\0}"));
+    assertThat(
+            sqlStates(
+                open,
+                SqlRequest.newBuilder()
+                    .setExecute(SqlExecute.newBuilder().setSql("CREATE TABLE \"a\0\" ()"))
+                    .build(),
+                SqlRequest.newBuilder()
+                    .setDescribe(SqlDescribe.newBuilder().setSql("SELECT '\0'"))
+                    .build(),
+                SqlRequest.newBuilder().setExecute(withParameter).build()))
+        .containsExactly("", "22021", "22021", "22021");
+    assertThat(
+            sqlStates(
+                open.toBuilder().setOpen(SqlOpen.newBuilder().putSettings("a.b", "\0")).build()))
+        .containsExactly("22021");
+  }
+
+  /// Sends requests without the client's checks, and returns the SQLSTATE that each ends with.
+  private static List<String> sqlStates(SqlRequest... requests) throws Exception {
+    List<String> states = new ArrayList<>();
+    try (EventLoops loops = EventLoops.start(1)) {
+      ManagedChannel channel = Channels.open(cluster.routerAddress(), loops);
+      try {
+        var call = SqlGrpc.newBlockingV2Stub(channel).session();
+        for (SqlRequest request : requests) {
+          call.write(request.toBuilder().setId(states.size() + 1).build());
+          SqlResponse response = call.read();
+          while (!response.hasEnd()) {
+            response = call.read();
+          }
+          states.add(response.getEnd().getError().getCode());
+        }
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+    return states;
+  }
+
+  @Test
+  void theSizeLimitsCountBytesAndAgreeForBothDirections() {
+    int limit = 16 << 20;
+    try (SqlSession session = sql.open()) {
+      String fits = "x".repeat(limit - 100);
+      assertThat(fits.equals(session.query("SELECT $1", fits).getFirst().getString(0))).isTrue();
+      assertThat(
+              session.query(
+                  "SELECT repeat('x', n) FROM unnest($1::int[]) n", List.of(200_000, limit - 25)))
+          .hasSize(2);
+      failsWith("54000", () -> session.query("SELECT repeat('€', $1)", limit / 3 + 1));
+      failsWith("54000", () -> session.query("SELECT length($1)", "x".repeat(limit)));
+      failsWith("22P02", () -> session.query("SELECT repeat('x', $1)::uuid", limit + 2_000));
+      assertThat(session.query("SELECT 1")).hasSize(1);
+    }
   }
 }

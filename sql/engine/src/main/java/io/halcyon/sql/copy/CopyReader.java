@@ -219,52 +219,42 @@ public final class CopyReader {
     return fields;
   }
 
-  private String unescaped(String raw) {
+  /// @throws SqlError 22021 if escaped bytes are zero or not UTF-8
+  private static String unescaped(String raw) {
     if (raw.indexOf('\\') < 0) {
       return raw;
     }
-    StringBuilder text = new StringBuilder(raw.length());
-    for (int i = 0; i < raw.length(); i++) {
-      char c = raw.charAt(i);
-      if (c != '\\' || i + 1 == raw.length()) {
-        text.append(c);
-        continue;
+    byte[] bytes = Encoding.UTF8.encode(raw);
+    int length = 0;
+    for (int i = 0; i < bytes.length; ) {
+      int value = bytes[i++];
+      if (value == '\\' && i < bytes.length) {
+        int radix = bytes[i] == 'x' ? 16 : 8;
+        int from = radix == 16 ? i + 1 : i;
+        int to = from;
+        value = 0;
+        while (to < Math.min(bytes.length, i + 3) && Character.digit(bytes[to], radix) >= 0) {
+          value = value * radix + Character.digit(bytes[to++], radix);
+        }
+        value = to > from ? value : escaped(bytes[i]);
+        i = Math.max(to, i + 1);
       }
-      char next = raw.charAt(++i);
-      switch (next) {
-        case 'b' -> text.append('\b');
-        case 'f' -> text.append('\f');
-        case 'n' -> text.append('\n');
-        case 'r' -> text.append('\r');
-        case 't' -> text.append('\t');
-        case 'v' -> text.append('\u000b');
-        case 'x', '0', '1', '2', '3', '4', '5', '6', '7' -> i = number(raw, i, text);
-        default -> text.append(next);
-      }
+      bytes[length++] = (byte) value;
     }
-    return text.toString();
+    return Encoding.UTF8.decode(bytes, 0, length);
   }
 
-  /// Reads the number of a character below 128.
-  private int number(String raw, int at, StringBuilder text) {
-    boolean hex = raw.charAt(at) == 'x';
-    int from = hex ? at + 1 : at;
-    int to = from;
-    while (to < raw.length()
-        && to < from + (hex ? 2 : 3)
-        && Character.digit(raw.charAt(to), hex ? 16 : 8) >= 0) {
-      to++;
-    }
-    if (to == from) {
-      text.append('x');
-      return at;
-    }
-    int value = Integer.parseInt(raw.substring(from, to), hex ? 16 : 8);
-    if (value > 127 || value == 0) {
-      throw SqlError.unsupported("an escaped byte that is no character in COPY");
-    }
-    text.append((char) value);
-    return to - 1;
+  /// Returns the byte that a backslash and a letter stand for.
+  private static int escaped(byte letter) {
+    return switch (letter) {
+      case 'b' -> '\b';
+      case 'f' -> '\f';
+      case 'n' -> '\n';
+      case 'r' -> '\r';
+      case 't' -> '\t';
+      case 'v' -> 0x0b;
+      default -> letter;
+    };
   }
 
   private List<@Nullable String> csv(String text) {

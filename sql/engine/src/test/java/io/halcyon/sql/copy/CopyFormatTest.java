@@ -174,4 +174,17 @@ class CopyFormatTest {
           assertThat(read(TEXT, bytes, 100)).isEqualTo(List.of(List.of("a", meant)));
         });
   }
+
+  @Test
+  void escapedBytesAreReadAsUtf8() {
+    byte[] line = "\\303\\2444\\xc3\\xa4a\\xg\\8\\é\\v\\\\0\n".getBytes(StandardCharsets.UTF_8);
+    assertThat(read(TEXT, line, 99)).containsExactly(List.of("ä4äaxg8é\u000b\\0"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a\\0", "\\x00", "\\400", "\\377", "\\xc3", "\\355\\240\\200"})
+  void escapedBytesThatAreNoTextAreRefused(String field) {
+    assertThatThrownBy(() -> read(TEXT, field.getBytes(StandardCharsets.UTF_8), 99))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("22021"));
+  }
 }

@@ -2,11 +2,11 @@ package io.halcyon.sql.bytes;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsQuery.Joint;
 import io.halcyon.sql.value.TsVector;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -157,7 +157,7 @@ public final class SearchBytes {
     require(length > 0 && length <= TsVector.LEXEME_BYTES_MAX);
     byte[] bytes = new byte[length];
     in.get(from, bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
+    return Encoding.UTF8.decode(bytes);
   }
 
   private static void require(boolean wellFormed) {

@@ -76,4 +76,11 @@ class HostileSearchTest {
         .isZero();
     assertThat(Matching.matches(Configuration.SIMPLE.vector("a ".repeat(200)), query)).isFalse();
   }
+
+  @Test
+  void aBinaryLexemeMustBeUtf8() {
+    byte[] vector = {0, 0, 0, 1, 'a', (byte) 0xff, 0, 0, 0};
+    assertThatThrownBy(() -> SearchBytes.readVector(ByteBuffer.wrap(vector)))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("22021"));
+  }
 }
