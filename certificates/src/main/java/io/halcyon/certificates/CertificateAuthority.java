@@ -171,8 +171,10 @@ public final class CertificateAuthority {
   }
 
   private static GeneralName alternativeName(String host) {
-    boolean address = IPAddress.isValid(host);
-    return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
+    String bare = host.replaceFirst("^\\[(.*)]$", "$1");
+    return IPAddress.isValid(bare)
+        ? new GeneralName(GeneralName.iPAddress, bare)
+        : new GeneralName(GeneralName.dNSName, host);
   }
 
   private static JcaX509v3CertificateBuilder builder(

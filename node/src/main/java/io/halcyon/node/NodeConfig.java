@@ -12,6 +12,7 @@ import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.ratis.RaftConfig;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
 import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.tls.TlsConfig;
 import io.halcyon.rpc.trace.Tracing;
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ public record NodeConfig(
 
   public NodeConfig {
     labels = Map.copyOf(labels);
+    advertiseHost = HostPort.canonicalHost(advertiseHost);
     Tracing.requireEndpoint("node.trace-endpoint", traceEndpoint);
     if (!advertiseIp.isEmpty()
         && (advertiseHost.isEmpty() || AddressBook.parse(advertiseIp) == null)) {

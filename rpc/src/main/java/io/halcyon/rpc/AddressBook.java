@@ -55,7 +55,8 @@ public final class AddressBook {
 
   private static void note(NodeRecord node, Map<String, InetAddress> addresses) {
     String address = node.getRpcAddress();
-    String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    String host =
+        HostPort.canonicalHost(address.substring(0, Math.max(0, address.lastIndexOf(':'))));
     InetAddress ip = parse(node.getIp());
     addresses.remove(host);
     if (ip != null) {

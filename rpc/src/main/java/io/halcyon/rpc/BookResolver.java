@@ -44,14 +44,14 @@ final class BookResolver extends NameResolver {
   }
 
   /// Returns the builder of a channel to `host:port`.
-  static NettyChannelBuilder channel(String host, int port, AddressBook book) {
+  static NettyChannelBuilder channel(HostPort server, AddressBook book) {
     return NettyChannelBuilder.forTarget(SCHEME + ":///node")
-        .setNameResolverArg(TARGET, new Target(book, host, port));
+        .setNameResolverArg(TARGET, new Target(book, server.host(), server.port()));
   }
 
   @Override
   public String getServiceAuthority() {
-    return target.host() + ":" + target.port();
+    return new HostPort(target.host(), target.port()).toString();
   }
 
   @Override

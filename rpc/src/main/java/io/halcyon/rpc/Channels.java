@@ -98,19 +98,12 @@ public final class Channels {
   }
 
   private static NettyChannelBuilder builder(String address, @Nullable AddressBook book) {
-    int colon = address.lastIndexOf(':');
-    String port = address.substring(colon + 1);
-    boolean wellFormed =
-        colon > 0
-            && !port.isEmpty()
-            && port.length() <= 5
-            && port.chars().allMatch(c -> c >= '0' && c <= '9')
-            && Integer.parseInt(port) <= 65_535;
-    if (!wellFormed) {
-      throw new IllegalArgumentException("address must be host:port: " + address);
+    HostPort server = HostPort.parse(address);
+    if (book != null) {
+      return BookResolver.channel(server, book);
     }
-    return book == null
-        ? NettyChannelBuilder.forTarget("dns:///" + address).defaultServiceConfig(ANY_ADDRESS)
-        : BookResolver.channel(address.substring(0, colon), Integer.parseInt(port), book);
+    // The address is the path of a URI, where brackets and a zone's percent sign need escaping.
+    String path = server.toString().replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
+    return NettyChannelBuilder.forTarget("dns:///" + path).defaultServiceConfig(ANY_ADDRESS);
   }
 }

@@ -85,7 +85,9 @@ public final class HalcyonContainer extends GenericContainer<HalcyonContainer> {
 
   private String address(int port) {
     int mapped = getMappedPort(port);
-    return getHost() + ":" + mapped;
+    String host = getHost();
+    boolean bareIpv6 = host.contains(":") && !host.startsWith("[");
+    return (bareIpv6 ? "[" + host + "]" : host) + ":" + mapped;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.rpc.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -59,8 +60,9 @@ final class ShrinkCommand implements Callable<Integer> {
       throw new HalcyonException(
           new Failure.Invalid("--among: no node has an address that ends with " + among));
     }
+    List<HostPort> kept = keep.stream().map(HostPort::parse).toList();
     return considered.stream()
-        .filter(node -> !keep.contains(node.getRpcAddress()))
+        .filter(node -> !kept.contains(HostPort.parse(node.getRpcAddress())))
         .map(NodeRecord::getId)
         .collect(Collectors.toCollection(TreeSet::new));
   }

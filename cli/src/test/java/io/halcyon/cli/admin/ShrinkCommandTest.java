@@ -28,4 +28,14 @@ class ShrinkCommandTest {
     assertThatThrownBy(() -> ShrinkCommand.leaving(STATE, ".north:7410", KEEP))
         .hasMessageContaining("no node has an address that ends with .north:7410");
   }
+
+  @Test
+  void anIpv6NodeIsKeptHoweverItsAddressIsSpelled() {
+    ClusterState state =
+        STATE.toBuilder()
+            .addNodes(NodeRecord.newBuilder().setId(4).setRpcAddress("[2001:db8::1]:7410"))
+            .build();
+    assertThat(ShrinkCommand.leaving(state, "", List.of("[2001:DB8:0::01]:7410")))
+        .containsExactly(1L, 2L, 3L);
+  }
 }

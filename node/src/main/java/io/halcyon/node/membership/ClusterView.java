@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.state.ClusterDeltas;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -132,11 +133,6 @@ public final class ClusterView {
   ///
   /// @throws IllegalArgumentException if it is not one
   public static InetSocketAddress parse(String address) {
-    int colon = address.lastIndexOf(':');
-    if (colon <= 0) {
-      throw new IllegalArgumentException("address must be host:port: " + address);
-    }
-    return InetSocketAddress.createUnresolved(
-        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    return HostPort.parse(address).unresolved();
   }
 }

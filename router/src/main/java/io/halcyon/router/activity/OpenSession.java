@@ -2,6 +2,7 @@ package io.halcyon.router.activity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
+import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -104,7 +105,7 @@ public final class OpenSession implements AutoCloseable {
     this.session = session;
     this.who = session.identity();
     this.traces = new SessionTraces(all.tracing, who);
-    this.client = client;
+    this.client = HostPort.canonicalHost(client);
     this.control = control;
     this.openedMillis = all.clock.millis();
     this.room = new RequestRoom(all.room, all.clock);
