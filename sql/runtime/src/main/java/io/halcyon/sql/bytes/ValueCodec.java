@@ -227,7 +227,7 @@ public final class ValueCodec {
       case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
-      case "jsonb", "hstore" -> JsonText.read(in.utf8());
+      case "jsonb", "hstore" -> JsonText.readStored(in.utf8());
       case "bit", "varbit" -> new BitString(in.utf8());
       case "tsvector" -> SearchBytes.readVector(ByteBuffer.wrap(in.rest()));
       case "tsquery" -> SearchBytes.readQuery(ByteBuffer.wrap(in.rest()));

@@ -15,6 +15,7 @@ public final class JsonParser {
 
   private final String text;
   private final boolean unescape;
+  private final boolean allowNul;
   private int at;
   private int values;
 
@@ -44,8 +45,9 @@ public final class JsonParser {
     }
   }
 
-  private JsonParser(String text, boolean unescape) {
+  private JsonParser(String text, boolean unescape, boolean allowNul) {
     this.text = text;
+    this.allowNul = allowNul;
     this.unescape = unescape;
   }
 
@@ -54,11 +56,19 @@ public final class JsonParser {
   /// @param unescape whether strings are wanted; if not, escapes that mean no text are allowed
   /// @throws SqlError if it is not JSON
   public static JsonNode parse(String text, boolean unescape) {
-    JsonParser parser = new JsonParser(text, unescape);
-    JsonNode node = parser.value();
-    parser.spaces();
-    if (parser.at < text.length()) {
-      throw parser.unexpected("Expected end of input, but found \"%s\".");
+    return new JsonParser(text, unescape, false).whole();
+  }
+
+  /// Reads the text of a stored value, in which releases before 0.3.0 may have left a NUL.
+  static JsonNode parseStored(String text) {
+    return new JsonParser(text, true, true).whole();
+  }
+
+  private JsonNode whole() {
+    JsonNode node = value();
+    spaces();
+    if (at < text.length()) {
+      throw unexpected("Expected end of input, but found \"%s\".");
     }
     return node;
   }
@@ -305,7 +315,7 @@ public final class JsonParser {
     if (!unescape) {
       return;
     }
-    if (code == 0) {
+    if (code == 0 && !allowNul) {
       throw new SqlError(SqlState.UNTRANSLATABLE_CHARACTER, "unsupported Unicode escape sequence")
           .withDetail("\\u0000 cannot be converted to text.");
     }

@@ -26,6 +26,12 @@ public final class JsonText {
     return value(text, JsonParser.parse(text, true));
   }
 
+  /// Reads a stored `jsonb` or `hstore`. A NUL is accepted, so that its row can be read and
+  /// repaired.
+  public static Json readStored(String text) {
+    return value(text, JsonParser.parseStored(text));
+  }
+
   /// Returns the value of a part of `text`.
   public static Json value(String text, JsonNode node) {
     return switch (node.kind()) {
