@@ -40,15 +40,13 @@ public record HostPort(String host, int port) {
 
   /// Returns an IPv6 address in canonical form without brackets, and any other host as it is.
   public static String canonicalHost(String host) {
-    InetAddress ip =
-        NetUtil.isValidIpV6Address(host)
-            ? NetUtil.createInetAddressFromIpAddressString(host)
-            : null;
-    if (ip == null) {
+    if (!NetUtil.isValidIpV6Address(host)) {
       return host;
     }
-    int zone = host.indexOf('%');
-    return NetUtil.toAddressString(ip) + (zone < 0 ? "" : host.substring(zone).replace("]", ""));
+    String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    int zone = bare.contains("%") ? bare.indexOf('%') : bare.length();
+    InetAddress ip = NetUtil.createInetAddressFromIpAddressString(bare.substring(0, zone));
+    return ip == null ? bare : NetUtil.toAddressString(ip) + bare.substring(zone);
   }
 
   /// Returns the socket address, without asking DNS.
