@@ -24,7 +24,7 @@ public final class RuleRecords {
   private RuleRecords() {}
 
   /// @throws HalcyonException with `Invalid` if the request is wrong or cannot be met, with
-  ///   `Unavailable` if it must wait for a ring change
+  ///   `Unavailable` if a rule must wait for a ring change, or for nodes that are down or drained
   public static ClusterState changed(
       ClusterState state, ChangePlacementRequest request, long nowMillis) {
     if (Levels.of(state) < Levels.PLACEMENT) {
@@ -133,9 +133,10 @@ public final class RuleRecords {
         .addRules(rule.setPhase(Phase.CREATING));
     ClusterState founded = RingPlans.withNewShard(after.build(), rule.getGroup());
     if (founded.getShardsList().getLast().getReplicasCount() < Placement.ofNewShard(state).size()) {
-      throw invalid(
-          "placement rule \"%s\" cannot be met while nodes with its labels are drained"
-              .formatted(rule.getName()));
+      throw new HalcyonException(
+          new Failure.Unavailable(
+              "placement rule \"%s\" cannot be met while nodes with its labels are drained; undrain them and retry"
+                  .formatted(rule.getName())));
     }
     return founded;
   }
@@ -163,10 +164,16 @@ public final class RuleRecords {
       int nodes = Layout.ofNodes(state).targets().size();
       if (nodes < factor) {
         throw invalid(
-            "a replication factor of %d needs as many active nodes that are not drained; the cluster has %d"
+            "a replication factor of %d needs as many active nodes that are not drained; the cluster has %d. Start, undrain or add nodes, and retry"
                 .formatted(factor, nodes));
       }
-      Placements.inUse(after).forEach(rule -> Placements.requireNodes(after, rule));
+      for (PlacementRule rule : Placements.inUse(after)) {
+        // Never `Unavailable`: the router would retry until the operator's command times out.
+        Optional<Failure> refusal = Placements.refusal(after, rule);
+        if (refusal.isPresent()) {
+          throw invalid(refusal.get().message());
+        }
+      }
     }
     return after;
   }

@@ -2,8 +2,10 @@ package io.halcyon.node.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.testing.SeededTest;
@@ -207,6 +209,34 @@ class PlacementRulesPropertyTest {
     assertThat(Placement.refusal(state, 2).orElseThrow()).contains("2 other nodes with region=r0");
     IntStream.range(1, PlacementGroups.MAX).forEach(i -> define("rule" + i, Map.of(), ""));
     assertThatThrownBy(() -> define("b", Map.of(), "")).hasMessageContaining("at most 63");
+  }
+
+  @Test
+  void aRuleThatAReturningNodeMeetsMayBeRetried() {
+    start();
+    edit(after -> after.getNodesBuilder(0).setLiveness(Liveness.DOWN));
+    edit(after -> after.getNodesBuilder(3).setDraining(true));
+
+    assertThat(refusal(Map.of("region", "r0"), ""))
+        .matches(Failure::safeToRetry)
+        .extracting(Failure::message)
+        .asString()
+        .endsWith("(2 of 3); retry after the return of n1");
+    assertThat(refusal(Map.of(), "z00")).matches(Failure::safeToRetry);
+    assertThat(refusal(Map.of("region", "r1"), "")).matches(Failure::safeToRetry);
+    assertThat(refusal(Map.of("zone", "z00"), "")).isInstanceOf(Failure.Invalid.class);
+    assertThat(refusal(Map.of("region", "r0"), "z10")).isInstanceOf(Failure.Invalid.class);
+
+    edit(after -> after.getNodesBuilder(0).setDecommissioning(true));
+    assertThat(refusal(Map.of("region", "r0"), "")).isInstanceOf(Failure.Invalid.class);
+
+    edit(after -> after.getNodesBuilder(0).setDecommissioning(false).setLiveness(Liveness.ACTIVE));
+    define("a", Map.of("region", "r0"), "z00");
+    assertThat(RuleRecords.named(state, "a")).isPresent();
+  }
+
+  private Failure refusal(Map<String, String> labels, String zone) {
+    return catchThrowableOfType(HalcyonException.class, () -> define("a", labels, zone)).failure();
   }
 
   @Test

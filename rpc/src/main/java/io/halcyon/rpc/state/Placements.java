@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Reads the placement rules and the replication factor in a cluster state. Stateless.
@@ -81,14 +82,41 @@ public final class Placements {
     }
   }
 
-  /// @throws HalcyonException with `Invalid` if too few active nodes match a rule
+  /// @throws HalcyonException with the rule's {@link #refusal}
   public static void requireNodes(ClusterState state, PlacementRule rule) {
-    Optional<String> shortage = shortage(state, rule);
-    if (shortage.isPresent()) {
-      throw invalid(
-          "the placement rule (labels \"%s\", leader zone \"%s\") cannot be met: %s"
-              .formatted(text(rule.getLabelsMap()), rule.getLeaderZone(), shortage.get()));
+    Optional<Failure> refusal = refusal(state, rule);
+    if (refusal.isPresent()) {
+      throw new HalcyonException(refusal.get());
     }
+  }
+
+  /// Returns why too few active nodes match a rule: `Unavailable` if enough do once the inactive
+  /// ones are back, else `Invalid`.
+  public static Optional<Failure> refusal(ClusterState state, PlacementRule rule) {
+    Optional<String> shortage = shortage(state, rule, Placements::isActive);
+    if (shortage.isEmpty()) {
+      return Optional.empty();
+    }
+    String subject =
+        "the placement rule (labels \"%s\", leader zone \"%s\")"
+            .formatted(text(rule.getLabelsMap()), rule.getLeaderZone());
+    if (shortage(state, rule, node -> true).isPresent()) {
+      return Optional.of(new Failure.Invalid(subject + " cannot be met: " + shortage.get()));
+    }
+    String inactive =
+        state.getNodesList().stream()
+            .filter(node -> !isActive(node) && !node.getDecommissioning())
+            .filter(node -> allows(rule, node.getLabelsMap()))
+            .map(node -> "n" + node.getId())
+            .collect(Collectors.joining(", "));
+    return Optional.of(
+        new Failure.Unavailable(
+            "%s cannot be met at present: %s; retry after the return of %s"
+                .formatted(subject, shortage.get(), inactive)));
+  }
+
+  private static boolean isActive(NodeRecord node) {
+    return node.getLiveness() == NodeRecord.Liveness.ACTIVE;
   }
 
   private static HalcyonException invalid(String why) {
@@ -97,17 +125,15 @@ public final class Placements {
 
   /// Returns why the active nodes cannot satisfy a rule. A cluster that is smaller than its
   /// replication factor needs only as many nodes as its unpinned shards have.
-  private static Optional<String> shortage(ClusterState state, PlacementRule rule) {
+  private static Optional<String> shortage(
+      ClusterState state, PlacementRule rule, Predicate<NodeRecord> active) {
     List<NodeRecord> members =
         state.getNodesList().stream().filter(node -> !node.getDecommissioning()).toList();
     int replication =
         Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "1"));
     int needed = Math.max(1, Math.min(replication, oddFloor(members.size())));
     List<NodeRecord> matching =
-        members.stream()
-            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
-            .filter(node -> allows(rule, node.getLabelsMap()))
-            .toList();
+        members.stream().filter(active).filter(node -> allows(rule, node.getLabelsMap())).toList();
     if (matching.size() < needed) {
       return Optional.of(
           "too few active nodes have its labels (%d of %d)".formatted(matching.size(), needed));
@@ -125,7 +151,7 @@ public final class Placements {
 
   /// Returns why a rule is not met at present. The text contains no name or label.
   public static Optional<String> problem(ClusterState state, PlacementRule rule) {
-    return shortage(state, rule).or(() -> misplaced(state, rule));
+    return shortage(state, rule, Placements::isActive).or(() -> misplaced(state, rule));
   }
 
   private static Optional<String> misplaced(ClusterState state, PlacementRule rule) {
@@ -140,8 +166,7 @@ public final class Placements {
               "s%d has yet to move off n%d, which lacks its labels"
                   .formatted(shard.getId(), replica.getNode()));
         }
-        leaderInZone |=
-            node.getLiveness() == NodeRecord.Liveness.ACTIVE && prefersLeader(rule, node);
+        leaderInZone |= isActive(node) && prefersLeader(rule, node);
       }
       if (!leaderInZone) {
         return Optional.of("s%d has no active replica in its leader zone".formatted(shard.getId()));
