@@ -58,7 +58,11 @@ final class Failed {
                   SqlState.STATEMENT_COMPLETION_UNKNOWN, "the outcome of the commit is not known")
               .withDetail(message);
       case Failure.Overloaded _ -> new SqlError(SqlState.INSUFFICIENT_RESOURCES, message);
-      case Failure.Unavailable _, Failure.NotLeader _, Failure.NotOwner _, Failure.Blocked _ ->
+      case Failure.Unavailable _,
+          Failure.NotLeader _,
+          Failure.NotOwner _,
+          Failure.Blocked _,
+          Failure.ClockSkew _ ->
           new SqlError(SqlState.CANNOT_CONNECT_NOW, message)
               .withHint("The cluster is temporarily unavailable. Retry the request.");
       case Failure.DeadlineExceeded _ ->
@@ -70,7 +74,6 @@ final class Failed {
       case Failure.Invalid _,
           Failure.WrongValue _,
           Failure.RetryWindowPassed _,
-          Failure.ClockSkew _,
           Failure.Internal _ ->
           new SqlError(SqlState.INTERNAL_ERROR, message);
     };
