@@ -3,6 +3,7 @@ package io.halcyon.cli.verify;
 import io.halcyon.cli.cluster.LocalMembers;
 import io.halcyon.cli.connection.RouterOptions;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.client.SqlException;
 import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
@@ -273,10 +274,8 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     try {
       database.erase();
-    } catch (HalcyonException e) {
-      terminal
-          .err()
-          .println("The keys " + range + "* could not be deleted: " + e.failure().message());
+    } catch (HalcyonException | SqlException e) {
+      terminal.err().println("The keys " + range + "* could not be deleted: " + e.getMessage());
     }
   }
 

@@ -5,6 +5,8 @@ import static io.halcyon.verify.database.SqlFailures.translated;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlOptions;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +16,10 @@ import java.util.Set;
 record PinnedPairs(SqlClient sql, SqlSchema schema) {
 
   private static final String DUPLICATE = "42710";
+
+  /// A rule without labels is refused only for a while: by release 0.2.0 while a node is down, or
+  /// because dropped rules still count towards the limit.
+  private static final String RULE_REFUSED = "22023";
 
   /// The user is no superuser, or the cluster is too old. Both partitions then stay unpinned, so
   /// that all workloads still run there.
@@ -37,6 +43,9 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
       return sql.with(SqlOptions.DEFAULT.withStatementTimeout(PATIENCE))
           .update("CREATE TABLESPACE " + schema.name() + " LOCATION ''");
     } catch (SqlException e) {
+      if (e.sqlState().equals(RULE_REFUSED)) {
+        throw new HalcyonException(new Failure.Unavailable(e.text()), e);
+      }
       if (!NO_TABLESPACES.contains(e.sqlState()) && !e.sqlState().equals(DUPLICATE)) {
         throw e;
       }

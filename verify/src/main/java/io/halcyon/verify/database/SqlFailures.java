@@ -4,6 +4,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Says of a failed statement what it means for whoever sent it. Pure.
@@ -23,17 +24,24 @@ final class SqlFailures {
   }
 
   private static RuntimeException translated(SqlException e) {
-    String text = String.valueOf(e.getMessage());
-    Failure failure =
-        switch (e.sqlState()) {
-          case "40003" -> new Failure.Ambiguous(text);
-          case "40001", "40P01", "25P01", "25P03", "25P04", "57P01" ->
+    return failure(e.sqlState(), String.valueOf(e.getMessage()))
+        .<RuntimeException>map(failure -> new HalcyonException(failure, e))
+        .orElseGet(() -> new WrongAnswerException(e));
+  }
+
+  /// Returns the failure that an SQLSTATE stands for; empty if no fault, load or limit explains it.
+  static Optional<Failure> failure(String sqlState, String text) {
+    return Optional.ofNullable(
+        switch (sqlState) {
+          // 58030 is an I/O error of a spill file, which can also occur during a commit.
+          case "40003", "58030" -> new Failure.Ambiguous(text);
+          case "40001", "40P01", "25P01", "25P03", "25P04", "55P03", "57P01" ->
               new Failure.TxnEnded(Failure.EndCause.UNKNOWN, text);
           case "57P03" -> new Failure.Unavailable(text);
           case "57014" -> new Failure.DeadlineExceeded(text);
-          case "53000", "53200", "53300" -> new Failure.Overloaded(text, Duration.ofMillis(100));
+          case "53000", "53100", "53200", "53300", "53400" ->
+              new Failure.Overloaded(text, Duration.ofMillis(100));
           default -> null;
-        };
-    return failure == null ? new WrongAnswerException(e) : new HalcyonException(failure, e);
+        });
   }
 }
