@@ -19,6 +19,8 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.rpc.GrpcPeers;
 import io.halcyon.node.rpc.NodeServer;
+import io.halcyon.node.stop.ShardQuorum;
+import io.halcyon.node.stop.StopGuard;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClockStatus;
@@ -28,6 +30,7 @@ import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.http.HttpPage;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.room.Room;
@@ -86,6 +89,7 @@ public final class Node implements AutoCloseable {
   private final MetricSampler sampler;
   private final NodeServer server;
   private final Tracing tracing;
+  private final StopGuard stopGuard;
   private final HttpEndpoints http;
   private final NodeAddresses addresses;
   private final Bootstrap bootstrap;
@@ -159,6 +163,7 @@ public final class Node implements AutoCloseable {
     var _ = view.listen(book::learn);
     this.loops = EventLoops.ofServer(tls, book, sockets);
     this.peers = new GrpcPeers(loops);
+    this.stopGuard = new StopGuard(this::quorums, peers, view, pools.background(), physical);
     this.checkpoints =
         new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), physical), physical);
     this.storage = StorageEnvironment.open(config.storage());
@@ -202,6 +207,7 @@ public final class Node implements AutoCloseable {
             .metrics(metrics::scrape)
             .health(() -> Optional.ofNullable(failure.get()).map(Exception::toString))
             .readiness(this::unready)
+            .localAction("/prepare-stop", this::prepareStop)
             .start(resolved(config.httpListen()));
     this.addresses = advertised(server.port(), http.port());
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
@@ -396,6 +402,7 @@ public final class Node implements AutoCloseable {
     HelloResponse.Builder hello =
         HelloResponse.newBuilder().setRpcAddress(addresses.rpc()).setRaftAddress(addresses.peer());
     hello.setClock(ClockWatch.record(clocks.time().reading()));
+    hello.setStopPhase(stopGuard.phase());
     identity.ifPresent(who -> hello.setClusterId(who.clusterId()).setNodeId(who.node().value()));
     return hello.build();
   }
@@ -484,6 +491,18 @@ public final class Node implements AutoCloseable {
         : Optional.empty();
   }
 
+  private HttpPage prepareStop() {
+    return stopGuard
+        .requestStop()
+        .map(reason -> HttpPage.text(503, reason + "\n"))
+        .orElseGet(() -> HttpPage.text(200, "the node may stop\n"));
+  }
+
+  private List<ShardQuorum> quorums() {
+    ActiveNode node = current;
+    return node == null ? List.of() : ShardQuorum.of(node.identity().node(), node.replicas().all());
+  }
+
   /// Returns whether the node is an active member of its cluster and holds its lease.
   public boolean active() {
     ActiveNode node = current;
@@ -541,6 +560,7 @@ public final class Node implements AutoCloseable {
 
   /// Closes gracefully: leaders move away first, then the node gives up its lease, within `grace`.
   public void shutDown(Duration grace) {
+    stopGuard.shutdownBegan();
     ActiveNode node = current;
     if (node != null && node.active()) {
       Future<?> left =

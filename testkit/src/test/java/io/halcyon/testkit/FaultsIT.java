@@ -127,6 +127,29 @@ class FaultsIT {
   }
 
   @Test
+  void aNodeMayStopOnlyWhileItsShardsKeepTheirQuorum() throws IOException {
+    EmbeddedNode missing = cluster.node(1);
+    EmbeddedNode stopping = cluster.node(3);
+    String missingId = missing.running().orElseThrow().id().orElseThrow().toString();
+    missing.stop();
+
+    assertThat(prepareStop(stopping))
+        .contains("would have no quorum", missingId + " does not answer");
+    writesAndReads("while it waits");
+
+    missing.start();
+    Eventually.holds("it may stop", () -> prepareStop(stopping).contains("may stop"));
+    assertThat(prepareStop(cluster.node(2))).contains("would have no quorum");
+    stopping.stop();
+    writesAndReads("after it has stopped");
+    stopping.start();
+  }
+
+  private static String prepareStop(EmbeddedNode node) {
+    return Pages.post(node.config().httpListen(), "/prepare-stop").body();
+  }
+
+  @Test
   void serversNoticeTheirWrongClocks() {
     EmbeddedNode node = cluster.node(1);
 

@@ -15,4 +15,13 @@ final class Pages {
     HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + path)).build();
     return CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
   }
+
+  static HttpResponse<String> post(String address, String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + address + path))
+            .header("Halcyon-Action", "1")
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    return CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+  }
 }

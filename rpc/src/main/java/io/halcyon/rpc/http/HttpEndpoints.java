@@ -20,7 +20,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,6 +67,7 @@ public final class HttpEndpoints implements AutoCloseable {
   private final ExecutorService executor;
   private final Map<String, Function<URI, HttpPage>> pages;
   private final Map<String, Function<URI, HttpPage>> actions;
+  private final Set<String> localPaths;
   private final Gate gate;
   private final ClientWaits waits;
   private final Semaphore sharedSlots = new Semaphore(CONCURRENT_MAX);
@@ -80,6 +83,7 @@ public final class HttpEndpoints implements AutoCloseable {
     this.executor = executor;
     this.pages = Map.copyOf(builder.pages);
     this.actions = Map.copyOf(builder.actions);
+    this.localPaths = Set.copyOf(builder.localPaths);
     this.gate = builder.gate;
     this.waits = new ClientWaits(builder.clientTimeout, CLIENT_WAITS_MAX);
   }
@@ -151,12 +155,16 @@ public final class HttpEndpoints implements AutoCloseable {
     if (page == null) {
       return HttpPage.text(404, "not found\n");
     }
+    InetAddress from = exchange.getRemoteAddress().getAddress();
+    boolean local =
+        from.isLoopbackAddress() || from.equals(exchange.getLocalAddress().getAddress());
+    if (localPaths.contains(path) && !local) {
+      return HttpPage.text(403, "only from the server's own machine\n");
+    }
     try {
       Optional<Login> login =
           Login.ofHeader(exchange.getRequestHeaders().getFirst("Authorization"));
-      Optional<HttpPage> refusal =
-          gate.refusal(
-              login.orElse(null), exchange.getRemoteAddress().getAddress().getHostAddress());
+      Optional<HttpPage> refusal = gate.refusal(login.orElse(null), from.getHostAddress());
       return refusal.isPresent() ? refusal.get() : page.apply(exchange.getRequestURI());
     } catch (RuntimeException e) {
       log.atWarn().addKeyValue("path", path).setCause(e).log("page failed");
@@ -195,6 +203,7 @@ public final class HttpEndpoints implements AutoCloseable {
   public static final class Builder {
     private final Map<String, Function<URI, HttpPage>> pages = new TreeMap<>();
     private final Map<String, Function<URI, HttpPage>> actions = new TreeMap<>();
+    private final Set<String> localPaths = new TreeSet<>();
     private Gate gate = (login, from) -> Optional.empty();
     private @Nullable Tls tls;
     private Duration clientTimeout = CLIENT_TIMEOUT;
@@ -262,6 +271,12 @@ public final class HttpEndpoints implements AutoCloseable {
     public Builder action(String path, Supplier<HttpPage> action) {
       actions.put(path, uri -> action.get());
       return this;
+    }
+
+    /// Serves an action only to clients on the server's own machine.
+    public Builder localAction(String path, Supplier<HttpPage> action) {
+      localPaths.add(path);
+      return action(path, action);
     }
 
     /// Serves over HTTPS, and only those whom the gate lets in.

@@ -1,0 +1,67 @@
+package io.halcyon.node.stop;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.membership.Peers;
+import io.halcyon.proto.internal.v1.HelloRequest;
+import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks other nodes, in parallel, for their stop phase and their replicas. Thread-safe; blocks for
+/// at most two calls' deadlines.
+final class PeerSurvey {
+  private static final Logger log = LoggerFactory.getLogger(PeerSurvey.class);
+
+  private final Peers peers;
+  private final ClusterView view;
+  private final Executor executor;
+
+  PeerSurvey(Peers peers, ClusterView view, Executor executor) {
+    this.peers = peers;
+    this.view = view;
+    this.executor = executor;
+  }
+
+  /// Returns the reports of the nodes that answer.
+  Map<NodeId, PeerReport> ask(Set<NodeId> nodes) {
+    Map<NodeId, CompletableFuture<Optional<PeerReport>>> calls = new HashMap<>();
+    for (NodeId node : nodes) {
+      calls.put(
+          node, CompletableFuture.supplyAsync(() -> view.node(node).flatMap(this::ask), executor));
+    }
+    Map<NodeId, PeerReport> reports = new HashMap<>();
+    calls.forEach((node, call) -> call.join().ifPresent(report -> reports.put(node, report)));
+    return reports;
+  }
+
+  private Optional<PeerReport> ask(NodeRecord node) {
+    try {
+      // The phase comes first: in the other order, the replicas could be those of a process that
+      // has stopped since, and the phase that of its successor.
+      HelloResponse hello = peers.hello(node.getRpcAddress(), HelloRequest.getDefaultInstance());
+      if (hello.getNodeId() != node.getId()) {
+        // A pod that has lost its volume returns as another node at the same address.
+        return Optional.empty();
+      }
+      Map<Integer, ReplicaStatus> replicas = new HashMap<>();
+      for (ReplicaStatus replica : peers.cluster(node.getRpcAddress()).getReplicasList()) {
+        replicas.put(replica.getShard(), replica);
+      }
+      boolean active = node.getLiveness() == NodeRecord.Liveness.ACTIVE;
+      return Optional.of(new PeerReport(hello.getStopPhase(), active, replicas));
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("node", node.getId()).setCause(e).log("a node does not answer");
+      return Optional.empty();
+    }
+  }
+}
