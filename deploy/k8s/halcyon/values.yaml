@@ -38,6 +38,7 @@ node:
     # Empty: none, which is best for latency.
     limit: ""
   storage:
+    # To raise it later, see "Enlarge the volumes" in docs/operate/kubernetes.md.
     size: 20Gi
     # Empty: the cluster's default class. Take one whose disks do not lie about fsync.
     className: ""
@@ -46,6 +47,9 @@ node:
   volumesWhenScaled: Retain
   # SIGTERM moves the node's leaders to others within this many seconds, then it stops.
   drainSeconds: 30
+  # Before that, a node whose pod is deleted keeps serving for up to this long while a shard would have no quorum
+  # without it. 0: it does not wait.
+  quorumWaitSeconds: 604800
   # Before an upgrade to a lower count a job moves all data off the nodes that go; if it cannot, the upgrade fails.
   # Give `helm upgrade` a --timeout as long as the wait. Tools that run this hook at the first install, too, as Argo CD
   # does, need it off until the cluster is there.
@@ -147,6 +151,9 @@ backup:
   # Backups in between are incremental.
   fullEvery: 7d
   keep: 30d
+  # A backup or restore job that has not ended after this long fails, whether its pod has started or not.
+  deadlineSeconds: 86400
+  restoreDeadlineSeconds: 86400
   memoryMiB: 1024
   cpu:
     request: "500m"
@@ -154,6 +161,7 @@ backup:
   verify:
     enabled: true
     schedule: "0 6 * * 0"
+    deadlineSeconds: 86400
     # For the restored data: three times the size of a full backup.
     room: 20Gi
     # The storage class of that space. Empty: the machine's disk.

@@ -20,6 +20,8 @@ upgrade() { $kubernetes run helm -n data upgrade shop deploy/k8s/halcyon --reuse
 halcyon() { k exec deploy/shop-halcyon-router -- halcyon "$@"; }
 sql() { PGPASSWORD=secret $kubernetes run psql -XqAt "host=$service port=7432 user=halcyon sslmode=verify-full sslrootcert=$work/ca.crt" -c "$1"; }
 machine_of() { k get pod "shop-halcyon-node-$1" -o jsonpath='{.spec.nodeName}'; }
+uids() { k get pod "${@/#/shop-halcyon-node-}" -o jsonpath='{..metadata.uid}'; }
+waits_to_stop() { k logs "shop-halcyon-node-$1" | grep 'would have no quorum'; }
 rolled_out() { k rollout status --timeout 10m statefulset/shop-halcyon-node deploy/shop-halcyon-router; }
 metric() { $kubernetes run curl -sf "http://$service:7480/metrics" | sed -n "s/^$1 //p"; }
 whole() { [ "$(metric halcyon_router_shards_underreplicated)" = 0.0 ]; }
@@ -113,6 +115,35 @@ backup() {
 
 restart_nodes() { k rollout restart statefulset/shop-halcyon-node && rolled_out; }
 
+# Pod 0 cannot be scheduled. Kubernetes deletes pod 2 regardless, which must keep serving until pod 0 is back.
+restart_degraded() {
+  local machine before
+  machine=$(machine_of 0)
+  before=$(uids 1 2)
+  k cordon "$machine"
+  k delete pod shop-halcyon-node-0
+  k rollout restart statefulset/shop-halcyon-node
+  await waits_to_stop 2
+  # Longer than a node takes to stop, and than DNS answers are cached.
+  with_transactions sleep 50
+  [ "$before" = "$(uids 1 2)" ]
+  $kubernetes run getent hosts shop-halcyon-node-2.shop-halcyon-nodes.data.svc.cluster.local
+  k uncordon "$machine"
+  with_transactions rolled_out
+}
+
+# Runs the commands that the refused upgrade prints. The local volumes are large enough already, so no file system grows.
+enlarge_volumes() {
+  local before
+  before=$(uids 0 1 2)
+  if upgrade --set node.storage.size=30Gi 2>"$work/refusal"; then return 1; fi
+  $kubernetes run bash -ec "$(grep '^  kubectl ' "$work/refusal")"
+  upgrade --set node.storage.size=30Gi
+  rolled_out
+  [ "$before" = "$(uids 0 1 2)" ]
+  [ "$(k get pvc data-shop-halcyon-node-{0,1,2} -o jsonpath='{..spec.resources.requests.storage}')" = "30Gi 30Gi 30Gi" ]
+}
+
 restart_routers() { k rollout restart deploy/shop-halcyon-router && rolled_out; }
 
 scale_out() {
@@ -181,6 +212,8 @@ scale_in() {
 
 # No pod knows where any other is. Clients wait, or give up.
 restart_all() {
+  local pod
+  for pod in $(k get pod -l app.kubernetes.io/component=node -o name); do k exec "$pod" -- touch /tmp/stop-now; done
   k delete pod -l 'app.kubernetes.io/component in (node, router)'
   rolled_out
 }
@@ -221,6 +254,6 @@ step() {
 
 exec 3>>"$work/day-two.log"
 trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; jobs -pr | xargs -r kill 2>/dev/null || true' EXIT
-[ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume \
-  join_release scale_in remove_release restart_all restore
+[ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup enlarge_volumes restart_nodes restart_degraded restart_routers scale_out \
+  drain_machine lose_machine lose_volume join_release scale_in remove_release restart_all restore
 for each in "$@"; do step "$each"; done

@@ -218,6 +218,7 @@ kind: StorageClass
 metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
+allowVolumeExpansion: true
 TEXT
   printf 'FROM halcyon-base\nUSER 65535\nENTRYPOINT ["bash", "-c", "trap exit TERM; sleep infinity & wait"]\n' | docker build -q -t halcyon-pause - >/dev/null
   load halcyon-pause

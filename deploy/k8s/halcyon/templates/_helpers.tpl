@@ -101,17 +101,29 @@ limits:
   memory: {{ .memoryMiB }}Mi
 {{- end -}}
 
-{{/* The process is alive: never asks for a quorum, or a partition would restart healthy nodes. */}}
+{{/* `helm upgrade --reuse-values` brings no defaults for values that the previous chart lacked, so templates repeat them. */}}
+{{- define "halcyon.quorumWaitSeconds" -}}
+{{ dig "quorumWaitSeconds" 604800 .Values.node | int64 }}
+{{- end -}}
+
+{{/* The process is alive: never asks for a quorum, or a partition would restart healthy nodes.
+     `graceSeconds`, if given, replaces the pod's grace period when a probe fails. */}}
 {{- define "halcyon.probes" -}}
 startupProbe:
   httpGet: {path: /healthz, port: http}
   periodSeconds: 2
   failureThreshold: 150
+  {{- with .graceSeconds }}
+  terminationGracePeriodSeconds: {{ . }}
+  {{- end }}
 livenessProbe:
   httpGet: {path: /healthz, port: http}
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+  {{- with .graceSeconds }}
+  terminationGracePeriodSeconds: {{ . }}
+  {{- end }}
 readinessProbe:
   httpGet: {path: /readyz, port: http}
   periodSeconds: 3
@@ -187,6 +199,10 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets: {{ toYaml . | nindent 2 }}
+{{- end }}
+{{- /* It must be able to run wherever the routers can. */}}
+{{- with dig "spec" "tolerations" list (default dict .root.Values.router.podTemplate) }}
+tolerations: {{ toYaml . | nindent 2 }}
 {{- end }}
 securityContext: {{- include "halcyon.podSecurity" .root | nindent 2 }}
 containers:

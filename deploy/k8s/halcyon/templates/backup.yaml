@@ -34,7 +34,7 @@ metadata:
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .Values.backup.schedule | quote }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" (concat (list "backup" "rotate") $options) "size" .Values.backup "room" "256Mi") | nindent 2 }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" (concat (list "backup" "rotate") $options) "size" .Values.backup "room" "256Mi" "deadline" .Values.backup.deadlineSeconds) | nindent 2 }}
 {{- end }}
 ---
 # Never runs by itself. Into an empty cluster: kubectl create job restore --from=cronjob/{{ $full }}-restore
@@ -49,7 +49,7 @@ spec:
   schedule: "@yearly"
   suspend: true
   {{- $restore := list "restore" (printf "--router=%s:7400" $full) "--newest" (printf "--from=%s" .Values.backup.place) }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" $restore "size" .Values.backup "room" "256Mi") | nindent 2 }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" $restore "size" .Values.backup "room" "256Mi" "deadline" .Values.backup.restoreDeadlineSeconds) | nindent 2 }}
 {{- if .Values.backup.verify.enabled }}
 ---
 # Restores the newest backup into a cluster inside the job's own process, and reads every table.
@@ -62,7 +62,7 @@ metadata:
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .Values.backup.verify.schedule | quote }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" (list "backup" "try" "--newest" .Values.backup.place) "size" .Values.backup.verify "room" .Values.backup.verify.room "className" .Values.backup.verify.className) | nindent 2 }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" (list "backup" "try" "--newest" .Values.backup.place) "size" .Values.backup.verify "room" .Values.backup.verify.room "className" .Values.backup.verify.className "deadline" .Values.backup.verify.deadlineSeconds) | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- define "halcyon.backupJob" -}}
@@ -74,6 +74,8 @@ jobTemplate:
   spec:
     # The next run takes the next backup; a job that fails is to be seen.
     backoffLimit: 1
+    # Also ends a job whose pod never starts, which would make Kubernetes skip all later runs.
+    activeDeadlineSeconds: {{ default 86400 .deadline | int64 }}
     template:
       {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.backupTemplate" .) "overlay" $backup.podTemplate) | nindent 6 }}
 {{- end -}}
@@ -96,6 +98,21 @@ spec:
   imagePullSecrets: {{ toYaml . | nindent 4 }}
   {{- end }}
   securityContext: {{- include "halcyon.podSecurity" .root | nindent 4 }}
+  {{- if $backup.volumeClaim }}
+  {{- $claim := default dict (lookup "v1" "PersistentVolumeClaim" .root.Release.Namespace $backup.volumeClaim) }}
+  {{- if not (has "ReadWriteMany" (dig "spec" "accessModes" list $claim)) }}
+  # The volume attaches to one machine at a time, so its pods run together. The first of them may run anywhere,
+  # because the scheduler waives a rule that only the pod itself matches.
+  affinity:
+    podAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels:
+              {{- include "halcyon.selector" .root | nindent 14 }}
+              app.kubernetes.io/component: backup
+  {{- end }}
+  {{- end }}
   containers:
     - name: backup
       image: {{ include "halcyon.image" .root }}

@@ -13,12 +13,16 @@
 ---
 # Empties the nodes that a lower node.count takes away. If it fails, Helm changes nothing.
 {{- $args := list "admin" "node" "shrink" (printf "--keep=%s" (include "halcyon.nodes" .)) (printf "--among=%s" (include "halcyon.nodeSuffix" .)) (printf "--wait=%s" .Values.node.scaleIn.wait) }}
-{{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" $when "retries" 1 "args" $args) }}
+{{- $wait := .Values.node.scaleIn.wait }}
+{{- $waitSeconds := mul (regexFind "^[0-9]+" $wait | atoi) (get (dict "s" 1 "m" 60 "h" 3600) (regexFind "[smh]$" $wait)) }}
+{{- /* Both attempts, and the time to start them. */}}
+{{- $deadline := add (mul 2 $waitSeconds) 600 }}
+{{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" $when "retries" 1 "deadline" $deadline "args" $args) }}
 {{- end }}
 {{- if .Values.users.secret }}
 ---
 # Tries again until a new cluster serves.
-{{ include "halcyon.hook" (dict "root" . "name" "users" "when" "post-install,post-upgrade" "retries" 6 "args" (list "admin" "users" "--from=/secret") "secret" .Values.users.secret) }}
+{{ include "halcyon.hook" (dict "root" . "name" "users" "when" "post-install,post-upgrade" "retries" 6 "deadline" 3600 "args" (list "admin" "users" "--from=/secret") "secret" .Values.users.secret) }}
 {{- end }}
 {{- define "halcyon.hook" -}}
 apiVersion: batch/v1
@@ -33,6 +37,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: {{ .retries }}
+  activeDeadlineSeconds: {{ .deadline }}
   template:
     metadata:
       labels:

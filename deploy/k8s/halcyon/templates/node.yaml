@@ -2,6 +2,12 @@
 {{- if and (not .Values.cluster.join) (lt (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- fail (printf "node.count (%d) is less than cluster.replication (%d): a shard needs a node for each of its replicas" (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- end -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-node" $full) -}}
+{{- include "halcyon.checkStorage" (dict "root" $ "running" .) -}}
+{{- if int (include "halcyon.quorumWaitSeconds" $) -}}
+{{- include "halcyon.checkUnguardedRestart" (dict "root" $ "running" .) -}}
+{{- end -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,6 +50,8 @@ spec:
             storage: {{ .Values.node.storage.size }}
 {{- define "halcyon.nodeTemplate" -}}
 {{- $full := include "halcyon.fullname" . -}}
+{{- $stopSeconds := add .Values.node.drainSeconds 15 -}}
+{{- $waitSeconds := int (include "halcyon.quorumWaitSeconds" .) -}}
 metadata:
   labels:
     {{- include "halcyon.labels" . | nindent 4 }}
@@ -53,7 +61,7 @@ spec:
   automountServiceAccountToken: false
   # Kubernetes would set HALCYON_… variables for services of that name, which are no settings of ours.
   enableServiceLinks: false
-  terminationGracePeriodSeconds: {{ add .Values.node.drainSeconds 15 }}
+  terminationGracePeriodSeconds: {{ add $waitSeconds $stopSeconds }}
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets: {{ toYaml . | nindent 4 }}
   {{- end }}
@@ -164,7 +172,15 @@ spec:
         - {name: grpc, containerPort: 7410}
         - {name: raft, containerPort: 7411}
         - {name: http, containerPort: 7481}
-      {{- include "halcyon.probes" . | nindent 6 }}
+      {{- include "halcyon.probes" (dict "graceSeconds" $stopSeconds) | nindent 6 }}
+      {{- if $waitSeconds }}
+      # Kubernetes deletes a pod for an update even while another is down. The node serves on until this hook ends,
+      # and keeps its name, because its service publishes addresses that are not ready.
+      lifecycle:
+        preStop:
+          exec:
+            command: [bash, -c, {{ .Files.Get "files/await-quorum.sh" | quote }}, await-quorum, {{ quote $waitSeconds }}]
+      {{- end }}
       resources: {{- include "halcyon.resources" .Values.node | nindent 8 }}
       securityContext: {{- include "halcyon.containerSecurity" . | nindent 8 }}
       volumeMounts:

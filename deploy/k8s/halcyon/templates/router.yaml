@@ -76,7 +76,7 @@ spec:
         {{- if .Values.tls.enabled }}
         - {name: console, containerPort: 7443}
         {{- end }}
-      {{- include "halcyon.probes" . | nindent 6 }}
+      {{- include "halcyon.probes" dict | nindent 6 }}
       # The service stops sending new clients before the process stops taking them.
       lifecycle:
         preStop:

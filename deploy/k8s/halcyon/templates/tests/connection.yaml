@@ -14,4 +14,6 @@ metadata:
 CREATE TABLE IF NOT EXISTS helm_test (id int PRIMARY KEY, at timestamptz);
 INSERT INTO helm_test VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET at = excluded.at;
 SELECT * FROM helm_test` }}
-spec: {{- include "halcyon.commandPod" (dict "root" . "args" (list "sql" "-e" (trim $sql))) | nindent 2 }}
+spec:
+  activeDeadlineSeconds: 600
+  {{- include "halcyon.commandPod" (dict "root" . "args" (list "sql" "-e" (trim $sql))) | nindent 2 }}

@@ -56,6 +56,9 @@ final class Chart {
   /// Stands in for the secrets of a cluster; the schema admits anything here.
   static final String SECRETS = "node.podTemplate.secrets";
 
+  /// Stands in for the other objects of a cluster, by name.
+  static final String RUNNING = "node.podTemplate.running";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final Path WITH_HOOKS = copyWithHooksShown();
@@ -77,6 +80,10 @@ final class Chart {
                       "lookup \"v1\" \"Secret\" \\S+",
                       "index (default dict \\$.Values." + SECRETS + ")");
         }
+        text =
+            text.replaceAll(
+                "lookup \"\\S+\" \"(?:StatefulSet|Pod|PersistentVolumeClaim)\" (\\S*)\\.Release\\.Namespace",
+                "index (default dict $1.Values." + RUNNING + ")");
         Files.writeString(to, text);
       }
       return copy;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
@@ -171,6 +173,68 @@ class ChartPodsTest {
     assertThat(Chart.all(yaml, CronJob.class))
         .map(job -> job.getMetadata().getName())
         .containsExactlyInAnyOrder("shop-halcyon-restore", "shop-halcyon-backup-verify");
+  }
+
+  @Test
+  void podsThatShareABackupVolumeRunOnOneMachine() {
+    String backup =
+        "backup: {enabled: true, place: /backups/a, volumeClaim: disk, continuous: true}\n";
+    String yaml = render(backup);
+    var writer = Chart.named(yaml, Deployment.class, "shop-halcyon-backup").getSpec().getTemplate();
+    for (PodSpec pod :
+        List.of(writer.getSpec(), pod(yaml, "restore"), pod(yaml, "backup-verify"))) {
+      var rule =
+          pod.getAffinity()
+              .getPodAffinity()
+              .getRequiredDuringSchedulingIgnoredDuringExecution()
+              .getFirst();
+      assertThat(rule.getTopologyKey()).isEqualTo("kubernetes.io/hostname");
+      Map<String, String> wanted = rule.getLabelSelector().getMatchLabels();
+      assertThat(writer.getMetadata().getLabels()).containsAllEntriesOf(wanted);
+      assertThat(Chart.all(yaml, CronJob.class))
+          .as("a job can start without the writer")
+          .map(job -> job.getSpec().getJobTemplate().getSpec().getTemplate().getMetadata())
+          .allSatisfy(job -> assertThat(job.getLabels()).containsAllEntriesOf(wanted));
+    }
+
+    String shared =
+        "node: {podTemplate: {running: {disk: {spec: {accessModes: [ReadWriteMany]}}}}}";
+    assertThat(pod(render(backup + shared), "restore").getAffinity()).isNull();
+    assertThat(pod(render(BACKUP), "restore").getAffinity()).isNull();
+  }
+
+  @Test
+  void everyJobHasADeadline() {
+    String yaml =
+        render(
+            """
+            backup: {enabled: true, place: 's3://b', deadlineSeconds: null, restoreDeadlineSeconds: 2000000,
+                     verify: {deadlineSeconds: 900}}
+            users: {secret: users}
+            node: {scaleIn: {wait: 90m}}
+            """);
+    assertThat(Chart.all(yaml, CronJob.class))
+        .map(job -> job.getSpec().getJobTemplate().getSpec().getActiveDeadlineSeconds())
+        .containsExactly(86_400L, 2_000_000L, 900L);
+    assertThat(Chart.all(yaml, Job.class))
+        .map(job -> job.getSpec().getActiveDeadlineSeconds())
+        .containsExactlyInAnyOrder(2 * 90 * 60 + 600L, 3600L);
+    assertThat(
+            Chart.named(yaml, Pod.class, "shop-halcyon-test").getSpec().getActiveDeadlineSeconds())
+        .isPositive();
+  }
+
+  @Test
+  void hooksTolerateWhatRoutersTolerate() {
+    String yaml = render("router: {podTemplate: {spec: {tolerations: [{key: data}]}}}");
+    assertThat(
+            Chart.named(yaml, Job.class, "shop-halcyon-scale-in")
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getTolerations())
+        .isEqualTo(pod(yaml, "router").getTolerations())
+        .hasSize(1);
   }
 
   @Test

@@ -1,0 +1,97 @@
+package io.halcyon.chaos.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Upgrades and restarts of a release that is running.
+@Tag("environment") // Helm's library is built for Linux on amd64 only
+class ChartUpgradeTest {
+  private static final String WITH_HOOK = "{name: node, lifecycle: {preStop: {exec: {}}}}";
+  private static final String WITHOUT_HOOK = "{name: node}";
+
+  /// Renders the chart over a StatefulSet of three pods.
+  ///
+  /// @param values entries of `node`
+  private static PodSpec upgrade(String values, String size, String container, int... readyPods) {
+    String pods =
+        Arrays.stream(readyPods)
+            .mapToObj(
+                "shop-halcyon-node-%d: {status: {conditions: [{type: Ready, status: 'True'}]}}, "
+                    ::formatted)
+            .collect(Collectors.joining());
+    String yaml =
+        """
+        tls: {nodeSecret: node, routerSecret: router}
+        node: {%s, podTemplate: {running: {%s shop-halcyon-node: {
+          metadata: {name: shop-halcyon-node},
+          status: {readyReplicas: %d},
+          spec: {replicas: 3, template: {spec: {containers: [%s]}},
+                 volumeClaimTemplates: [{spec: {resources: {requests: {storage: %s}}}}]}}}}}
+        """
+            .formatted(values, pods, readyPods.length, container, size);
+    return Chart.named(Chart.renderFile("1.27.0", yaml), StatefulSet.class, "shop-halcyon-node")
+        .getSpec()
+        .getTemplate()
+        .getSpec();
+  }
+
+  @Test
+  void aDeletedNodeWaitsForTheQuorumAlsoWithTheValuesOfAnOlderChart() {
+    PodSpec pod = upgrade("quorumWaitSeconds: null", "20Gi", WITHOUT_HOOK, 0, 1, 2);
+    Container node = pod.getContainers().getFirst();
+
+    assertThat(node.getLifecycle().getPreStop().getExec().getCommand())
+        .anyMatch(word -> word.contains("/prepare-stop"))
+        .endsWith("604800");
+    assertThat(pod.getTerminationGracePeriodSeconds()).isEqualTo(604_800 + 45);
+    assertThat(node.getLivenessProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
+    assertThat(node.getStartupProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
+  }
+
+  @Test
+  void podsThatCannotWaitAreNotRestartedAboveOneThatIsDown() {
+    assertThatThrownBy(() -> upgrade("count: 3", "20Gi", WITHOUT_HOOK, 1, 2))
+        .hasMessageContaining("restart shop-halcyon-node-1 while shop-halcyon-node-0 is not ready");
+
+    PodSpec forced = upgrade("quorumWaitSeconds: 0", "20Gi", WITHOUT_HOOK, 1, 2);
+    assertThat(forced.getContainers().getFirst().getLifecycle()).isNull();
+    assertThat(forced.getTerminationGracePeriodSeconds()).isEqualTo(45);
+  }
+
+  @Test
+  void anUpgradeThatCostsNoQuorumMayRepairADegradedCluster() {
+    assertThat(upgrade("count: 3", "20Gi", WITH_HOOK, 1, 2)).isNotNull();
+    assertThat(upgrade("count: 3", "20Gi", WITHOUT_HOOK, 0, 1)).isNotNull();
+    assertThat(upgrade("count: 3", "20Gi", WITHOUT_HOOK)).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.5Gi, 1536Mi", "1024Gi, 1Ti", "0.1Gi, 107374182400m", "1.5M, 1500k"})
+  void aSizeThatKubernetesHasRewrittenIsNoChange(String value, String stored) {
+    assertThat(upgrade("storage: {size: " + value + "}", stored, WITH_HOOK)).isNotNull();
+  }
+
+  @Test
+  void aChangeOfTheVolumesIsRefusedWithWhatToDo() {
+    assertThatThrownBy(() -> upgrade("storage: {size: 1Ti}", "20Gi", WITH_HOOK))
+        .hasMessageContaining(
+            "kubectl -n data patch pvc data-shop-halcyon-node-0 data-shop-halcyon-node-1"
+                + " data-shop-halcyon-node-2 -p")
+        .hasMessageContaining("{\"storage\":\"1Ti\"}")
+        .hasMessageContaining("delete statefulset shop-halcyon-node --cascade=orphan");
+    assertThatThrownBy(() -> upgrade("storage: {size: 20G}", "20Gi", WITH_HOOK))
+        .hasMessageContaining("cannot shrink volumes. Set node.storage.size=20Gi");
+    assertThatThrownBy(() -> upgrade("storage: {className: fast}", "20Gi", WITH_HOOK))
+        .hasMessageContaining("node.storage.className is \"fast\"");
+  }
+}
