@@ -9,6 +9,11 @@
   <artifactId>cli</artifactId>
   <description>The halcyon command.</description>
 
+  <properties>
+    <!-- The commit that nodes, routers and the command report; ./halcyon sets it from git. -->
+    <halcyon.commit/>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId></dependency>
@@ -48,6 +53,23 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- Here, not in rpc, which reads it: Maven recompiles every module that depends on a changed jar. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/halcyon</outputDirectory>
+              <propertiesEncoding>UTF-8</propertiesEncoding>
+              <resources><resource><directory>src/main/filtered</directory><filtering>true</filtering></resource></resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- What ./halcyon and the distribution run with. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,12 +1,20 @@
 package io.halcyon.cli;
 
-import io.halcyon.rpc.release.Release;
+import io.halcyon.rpc.release.Build;
 import picocli.CommandLine.IVersionProvider;
 
 /// Tells which Halcyon this is.
 public final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {
-    return new String[] {"halcyon " + Release.name()};
+    return lines();
+  }
+
+  static String[] lines() {
+    Build build = Build.CURRENT;
+    return new String[] {
+      "halcyon " + build.release(),
+      "commit  " + (build.commit().isEmpty() ? "unknown" : build.commit())
+    };
   }
 }

@@ -1,12 +1,13 @@
 package io.halcyon.cli;
 
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.rpc.release.Release;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /// Prints versions, as a report of a problem should name them.
-@Command(name = "version", header = "Prints the versions of Halcyon, Java and the system.")
+@Command(
+    name = "version",
+    header = "Prints Halcyon's version and commit, and the versions of Java and the system.")
 final class VersionCommand implements Callable<Integer> {
   private final Terminal terminal;
 
@@ -16,7 +17,9 @@ final class VersionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    terminal.out().println("halcyon " + Release.name());
+    for (String line : Version.lines()) {
+      terminal.out().println(line);
+    }
     terminal
         .out()
         .println("java    " + Runtime.version() + " (" + System.getProperty("java.vendor") + ")");

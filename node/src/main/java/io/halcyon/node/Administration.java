@@ -27,11 +27,13 @@ import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.release.Upgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -215,14 +217,24 @@ final class Administration implements AdminService.Host {
 
   @Override
   public int finalizeUpgrade() {
-    ClusterState after =
-        current()
-            .systemLeader()
-            .change(before ->
-                Levels.possible(before) <= Levels.of(before)
-                    ? before
-                    : before.toBuilder().setLevel(Levels.possible(before)).build());
-    return Levels.of(after);
+    // Checked here, because the command and the router that it calls may be the old ones.
+    RouterList routers = node.routers();
+    return Levels.of(current().systemLeader().change(before -> finalized(before, routers)));
+  }
+
+  private static ClusterState finalized(ClusterState before, RouterList routers) {
+    Upgrade upgrade = new Upgrade(before, routers);
+    Optional<Failure> refusal =
+        upgrade
+            .oldServersRefusal()
+            .<Failure>map(Failure.Invalid::new)
+            .or(() -> upgrade.silentNodesRefusal().map(Failure.Unavailable::new));
+    if (refusal.isPresent()) {
+      throw new HalcyonException(refusal.get());
+    }
+    return upgrade.raisesLevel()
+        ? before.toBuilder().setLevel(Levels.possible(before)).build()
+        : before;
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClockStatus;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
@@ -247,6 +248,11 @@ public final class Node implements AutoCloseable {
     node.watches.driveBy(node.pools.timer());
     node.pools.background().execute(node::takePart);
     return node;
+  }
+
+  /// Returns the routers of the cluster. Blocks for a few seconds at most.
+  RouterList routers() {
+    return peers.routers(view.current());
   }
 
   private void extendBound() {

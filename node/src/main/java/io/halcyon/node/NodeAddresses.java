@@ -2,8 +2,8 @@ package io.halcyon.node;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.proto.internal.v1.RegisterRequest;
+import io.halcyon.rpc.release.Build;
 import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Release;
 import java.util.Map;
 
 /// Where others reach a node, each `host:port`.
@@ -19,7 +19,7 @@ public record NodeAddresses(String rpc, String peer, String http, String ip) {
         .setIp(ip)
         .setHlc(clock.tick())
         .setWallMillis(clock.physical().millis())
-        .setRelease(Release.name())
+        .setRelease(Build.CURRENT.label())
         .setOldestLevel(Levels.BUILD.oldest())
         .setNewestLevel(Levels.BUILD.newest())
         .putAllLabels(labels);

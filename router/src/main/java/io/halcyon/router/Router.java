@@ -73,6 +73,7 @@ import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
+import io.halcyon.rpc.release.Build;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
@@ -232,7 +233,12 @@ public final class Router implements AutoCloseable {
             dispatcher, cluster.shardStreams(), loops::next, config.retry(), config.watch());
     RouterGauges.register(metrics, watches, admission, view);
     RouterGauges.register(metrics, transactions);
-    ClusterAdmin operators = new ClusterAdmin(view, cluster.nodeAdmin(), clock);
+    ClusterAdmin operators =
+        new ClusterAdmin(
+            view,
+            cluster.nodeAdmin(),
+            clock,
+            () -> cluster.routers(Build.CURRENT.router(id, shownAddress()).build()));
     admin = operators;
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
     TransactionStorage storage =
@@ -487,7 +493,13 @@ public final class Router implements AutoCloseable {
   }
 
   private RouterName name() {
-    return RouterName.newBuilder().setId(id).setAddress(shownAddress()).build();
+    return RouterName.newBuilder()
+        .setId(id)
+        .setAddress(shownAddress())
+        .setRelease(Build.CURRENT.label())
+        .setOldestLevel(Levels.BUILD.oldest())
+        .setNewestLevel(Levels.BUILD.newest())
+        .build();
   }
 
   /// Returns `host:port` of the HTTP server.

@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.rpc.release.Build;
 import io.halcyon.rpc.state.Placements;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,7 +104,7 @@ public final class ClusterReport {
             .with("peer", node.getRaftAddress())
             .with("http", node.getHttpAddress().isEmpty() ? null : node.getHttpAddress())
             .with("starts", node.getIncarnation())
-            .with("release", node.getRelease().isEmpty() ? null : node.getRelease());
+            .with("release", node.getRelease().isEmpty() ? null : Build.of(node).release());
     return state.getNodesList().stream().anyMatch(each -> each.getLabelsCount() > 0)
         ? row.with("labels", Placements.text(node.getLabelsMap()))
         : row;

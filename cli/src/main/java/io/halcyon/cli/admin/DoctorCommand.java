@@ -38,7 +38,7 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     List<Finding> findings;
     try (var admin = options.connect()) {
-      findings = new ArrayList<>(Checkup.of(admin.cluster()));
+      findings = new ArrayList<>(Checkup.of(admin.clusterWithRouters()));
     }
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {

@@ -1,13 +1,14 @@
 package io.halcyon.cli.admin;
 
+import io.halcyon.cli.admin.rpc.AdminConnection;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.rpc.release.Levels;
-import java.util.List;
-import java.util.Locale;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.rpc.release.Upgrade;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -46,7 +47,19 @@ final class UpgradeCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "name what to do: status, finalize");
   }
 
-  @Command(name = "status", header = "Shows which release each node runs, and what is left to do.")
+  private static GetClusterResponse cluster(AdminConnection admin) {
+    GetClusterResponse cluster = admin.clusterWithRouters();
+    if (cluster.getState().getNodesCount() == 0) {
+      throw new HalcyonException(
+          new Failure.Unavailable(
+              "the router has reached no node, or cannot serve the cluster version"));
+    }
+    return cluster;
+  }
+
+  @Command(
+      name = "status",
+      header = "Shows the release of each node and router, and what is left to do.")
   static final class Status implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -58,35 +71,10 @@ final class UpgradeCommand implements Runnable {
     @Override
     public Integer call() {
       try (var admin = options.connect()) {
-        ClusterState state = admin.cluster().getState();
-        List<Row> nodes = state.getNodesList().stream().map(UpgradeCommand::node).toList();
-        int level = Levels.of(state);
-        int possible = Levels.possible(state);
-        Printer printer = new Printer(terminal, options.format());
-        if (printer.isJson()) {
-          printer.single(
-              Row.of("level", level).with("possible", possible).with("nodes", nodes), "");
-          return 0;
-        }
-        printer.rows(nodes);
-        terminal
-            .out()
-            .printf(
-                "%nthe cluster version is %d%s%n",
-                level,
-                possible > level
-                    ? "; all nodes support " + possible + ": halcyon admin upgrade finalize"
-                    : ", the newest that all nodes support");
+        new UpgradeReport(cluster(admin)).print(terminal, options.format());
         return 0;
       }
     }
-  }
-
-  private static Row node(NodeRecord node) {
-    return Row.of("node", "n" + node.getId())
-        .with("state", node.getLiveness().name().toLowerCase(Locale.ROOT))
-        .with("release", node.getRelease().isEmpty() ? null : node.getRelease())
-        .with("levels", Levels.told(node.getOldestLevel(), node.getNewestLevel()));
   }
 
   @Command(
@@ -95,8 +83,8 @@ final class UpgradeCommand implements Runnable {
           "Raises the cluster version, which enables the features of the release that all "
               + "nodes run.",
       description = {
-        "This cannot be undone: nodes and routers of older releases are rejected " + "afterwards.",
-        "Upgrade all routers first: one that is too old stops serving."
+        "This cannot be undone: nodes and routers of older releases are rejected afterwards.",
+        "Exit code 1, and no change, while a node or router runs an older release than another."
       })
   static final class Finalize implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
@@ -109,6 +97,13 @@ final class UpgradeCommand implements Runnable {
     @Override
     public Integer call() {
       try (var admin = options.connect()) {
+        GetClusterResponse cluster = cluster(admin);
+        // The system leader checks this again, unless its release is older than 0.3.0.
+        Upgrade upgrade = new Upgrade(cluster.getState(), cluster.getRouters());
+        Optional<String> refusal = upgrade.oldServersRefusal().or(upgrade::silentNodesRefusal);
+        if (refusal.isPresent()) {
+          throw new HalcyonException(new Failure.Invalid(refusal.get()));
+        }
         int level = admin.finalizeUpgrade();
         new Printer(terminal, options.format())
             .single(Row.of("level", level), "the cluster version is " + level);

@@ -62,6 +62,7 @@ public final class NodeCommand implements Callable<Integer> {
     Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
     terminal.flush();
     Logs.forServer(logs.json());
+    ServerProcess.logBuild();
     ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
     ServerProcess.traceNoBuffers();

@@ -44,6 +44,7 @@ public final class RouterCommand implements Callable<Integer> {
     Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
     terminal.flush();
     Logs.forServer(logs.json());
+    ServerProcess.logBuild();
     ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
     ServerProcess.traceNoBuffers();

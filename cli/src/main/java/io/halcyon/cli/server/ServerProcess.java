@@ -3,6 +3,7 @@ package io.halcyon.cli.server;
 import io.halcyon.core.config.Configured;
 import io.halcyon.core.config.Setting;
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.rpc.release.Build;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.security.Security;
@@ -43,6 +44,16 @@ final class ServerProcess {
             .addKeyValue("failure", origin(e).toString())
             .setCause(e)
             .log("a task has failed unexpectedly"));
+  }
+
+  /// Logs which build this process runs.
+  static void logBuild() {
+    Build build = Build.CURRENT;
+    log.atInfo()
+        .addKeyValue("release", build.release())
+        .addKeyValue("commit", build.commit().isEmpty() ? "unknown" : build.commit())
+        .addKeyValue("clusterVersions", build.levels().toString())
+        .log("halcyon starting");
   }
 
   /// Logs the machine, the defaults derived from it, and the explicit settings with their origins.

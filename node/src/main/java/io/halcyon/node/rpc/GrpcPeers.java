@@ -34,10 +34,12 @@ import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.clock.ClockWatch;
+import io.halcyon.rpc.release.RouterDiscovery;
 import io.halcyon.rpc.state.ClusterDeltas;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,6 +64,11 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   /// Returns a watch of the node's clock that asks the others over these channels.
   public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
     return new ClockWatch(clock, host, this::channel, loops.next());
+  }
+
+  /// Returns the routers of a cluster. Blocks for a few seconds at most.
+  public RouterList routers(ClusterState state) {
+    return RouterDiscovery.discover(state, this::channel);
   }
 
   private ManagedChannel channel(String address) {

@@ -22,17 +22,29 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.state.ClusterDeltas;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /// Serves `halcyon.internal.v1.Membership` from a {@link MembershipPort}. Its calls may block.
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private final MembershipPort port;
   private final OpenStreams streams;
+  private final Map<OpenStreams.Outgoing<?>, String> watchersWithoutDeltas =
+      new ConcurrentHashMap<>();
 
   MembershipService(MembershipPort port, OpenStreams streams) {
     this.port = port;
     this.streams = streams;
+  }
+
+  /// Returns the IP address of each process that watches the cluster state as release 0.1.0 does. A
+  /// router of that release that refuses the cluster version makes itself known in no other way.
+  List<String> watchersWithoutDeltas() {
+    return List.copyOf(watchersWithoutDeltas.values());
   }
 
   @Override
@@ -87,8 +99,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     LatestState latest = new LatestState(outgoing, request.getAcceptsDeltas());
     stream.setOnReadyHandler(latest::send);
     Runnable unsubscribe = port.view().listen(latest::offer);
+    if (!request.getAcceptsDeltas()) {
+      watchersWithoutDeltas.put(outgoing, ClientAddress.current().replaceFirst(":\\d+$", ""));
+    }
     Runnable stop =
         () -> {
+          watchersWithoutDeltas.remove(outgoing);
           unsubscribe.run();
           streams.ended(outgoing);
         };

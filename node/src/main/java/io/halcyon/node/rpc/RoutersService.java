@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Passes a router's question on to the other routers that attend this node, and their answers back
@@ -26,10 +27,12 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
   private final OpenStreams streams;
+  private final Supplier<List<String>> watchersWithoutDeltas;
   private final Map<Long, Attendant> attendants = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
-  RoutersService(OpenStreams streams) {
+  RoutersService(OpenStreams streams, Supplier<List<String>> watchersWithoutDeltas) {
+    this.watchersWithoutDeltas = watchersWithoutDeltas;
     this.streams = streams;
   }
 
@@ -60,6 +63,14 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
       for (int left = others.size(); left > 0; left--) {
         responses.onNext(answers.take());
       }
+      if (asked.getListRouters()) {
+        for (String host : watchersWithoutDeltas.get()) {
+          responses.onNext(
+              RelayedAnswer.newBuilder()
+                  .setRouter(RouterName.newBuilder().setAddress(host))
+                  .build());
+        }
+      }
       responses.onCompleted();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -80,8 +91,10 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
     /// Returns what completes with the answer, or in time without one.
     CompletableFuture<RelayedAnswer> ask(RelayedQuestion question) {
       RelayedAnswer silence = RelayedAnswer.newBuilder().setRouter(name).build();
+      boolean nameSuffices =
+          question.getListRouters() && !silence.getRouter().getRelease().isEmpty();
       // Questions must not pile up for a router that reads none.
-      if (!questions.ready()) {
+      if (nameSuffices || !questions.ready()) {
         return CompletableFuture.completedFuture(silence);
       }
       CompletableFuture<RelayedAnswer> answer = new CompletableFuture<>();

@@ -18,6 +18,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.rpc.release.Build;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
@@ -163,6 +164,7 @@ public final class SystemLeader {
     log.atInfo()
         .addKeyValue("node", id)
         .addKeyValue("incarnation", given[1])
+        .addKeyValue("release", build(request))
         .log("node registered");
     return RegisterResponse.newBuilder()
         .setNodeId(given[0])
@@ -170,6 +172,10 @@ public final class SystemLeader {
         .setState(state)
         .setHlc(clock.tick())
         .build();
+  }
+
+  private static Build build(RegisterRequest request) {
+    return Build.reported(request.getRelease(), request.getOldestLevel(), request.getNewestLevel());
   }
 
   private static ClusterState registered(
@@ -183,9 +189,10 @@ public final class SystemLeader {
                   + ", this is cluster "
                   + before.getClusterId()));
     }
-    Levels levels = Levels.told(request.getOldestLevel(), request.getNewestLevel());
+    Build build = build(request);
+    Levels levels = build.levels();
     levels
-        .refusal("halcyon " + request.getRelease(), Levels.of(before))
+        .refusal("halcyon " + build.label(), Levels.of(before))
         .ifPresent(why -> {
           throw new HalcyonException(new Failure.Invalid(why));
         });

@@ -11,9 +11,9 @@ import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Finding.Severity;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,9 +21,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -49,6 +47,7 @@ public final class Checkup {
   private final List<ReplicaStatus> replicas;
   private final IntFunction<List<ReplicaStatus>> byShard;
   private final List<ClockStatus> clocks;
+  private final RouterList routers;
   private final List<Finding> findings = new ArrayList<>();
 
   private Checkup(GetClusterResponse cluster) {
@@ -56,6 +55,7 @@ public final class Checkup {
     this.replicas = cluster.getReplicasList();
     this.byShard = ClusterFigures.byShard(replicas);
     this.clocks = cluster.getClocksList();
+    this.routers = cluster.getRouters();
   }
 
   /// Returns what there is to be said, the most urgent first; nothing if all is well. What is the
@@ -78,8 +78,9 @@ public final class Checkup {
       add(
           Severity.CRITICAL,
           "cluster",
-          "this router has reached no node",
-          "check that the nodes are running and that router.contacts lists some of them");
+          "this router has reached no node, or cannot serve the cluster version",
+          "its /readyz says which; check that the nodes are running, that router.contacts lists "
+              + "some of them, and that the router runs their release");
       return;
     }
     clocks.forEach(this::clock);
@@ -90,7 +91,7 @@ public final class Checkup {
     replicas.forEach(this::recentDamage);
     state.getHoldsList().forEach(this::hold);
     settings();
-    releases();
+    findings.addAll(UpgradeFindings.of(state, routers));
   }
 
   private void add(Severity severity, String where, String what, String advice) {
@@ -300,30 +301,6 @@ public final class Checkup {
               .formatted(age.toHours(), age.toMinutesPart()),
           "unless it is a backup or a feed: halcyon admin txn list shows the transaction, and"
               + " halcyon admin txn abort ends it");
-    }
-  }
-
-  /// An upgrade that was begun and not ended.
-  private void releases() {
-    Set<String> releases =
-        state.getNodesList().stream()
-            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
-            .map(NodeRecord::getRelease)
-            .collect(Collectors.toCollection(TreeSet::new));
-    if (releases.size() > 1) {
-      add(
-          Severity.NOTICE,
-          "cluster",
-          "nodes run different releases: " + String.join(", ", releases),
-          "continue the rolling upgrade; halcyon admin upgrade status shows each node's "
-              + "release");
-    } else if (Levels.possible(state) > Levels.of(state)) {
-      add(
-          Severity.NOTICE,
-          "cluster",
-          "every node is upgraded, but the upgrade is not finalized",
-          "once all routers are upgraded too and you will not roll back: halcyon admin "
-              + "upgrade finalize");
     }
   }
 

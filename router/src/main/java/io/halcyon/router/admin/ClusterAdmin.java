@@ -29,6 +29,7 @@ import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetRebalanceResponse;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
@@ -49,11 +50,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Answers what an operator asks. Reports come from all nodes in parallel; orders go to the node
@@ -74,8 +77,15 @@ public final class ClusterAdmin {
   private final ClusterView view;
   private final NodeAdmin.Directory nodes;
   private final GuardedClock clock;
+  private final Supplier<RouterList> routers;
 
-  public ClusterAdmin(ClusterView view, NodeAdmin.Directory nodes, GuardedClock clock) {
+  /// @param routers finds the routers of the cluster; may block for a few seconds
+  public ClusterAdmin(
+      ClusterView view,
+      NodeAdmin.Directory nodes,
+      GuardedClock clock,
+      Supplier<RouterList> routers) {
+    this.routers = routers;
     this.view = view;
     this.nodes = nodes;
     this.clock = clock;
@@ -106,6 +116,14 @@ public final class ClusterAdmin {
             response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
     return response.build();
+  }
+
+  /// Returns the same as [#cluster], and the routers.
+  public GetClusterResponse clusterWithRouters() {
+    try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
+      CompletableFuture<RouterList> found = CompletableFuture.supplyAsync(routers, tasks);
+      return cluster().toBuilder().setRouters(found.join()).build();
+    }
   }
 
   /// Keeps the hottest keys of each replica, at least one.

@@ -17,6 +17,9 @@ import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
+import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.release.Upgrade;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +29,8 @@ import java.util.function.IntFunction;
 
 /// Writes a cluster as the console's page wants it: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, ends as parts of the whole, from 0 to 1),
-/// `hot` virtual nodes, `events`, `decisions` about splits and merges, and `change` while tokens
-/// are to move.
+/// `hot` virtual nodes, `events`, `decisions` about splits and merges, `clusterVersion`, the
+/// `releases` of nodes and routers, and `change` while tokens are to move.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
@@ -50,7 +53,24 @@ final class ClusterJson {
       new ClusterJson(cluster, json).write(Checkup.of(cluster));
       Json.dated(json, "events", events, what -> json.writeStringField("what", what));
       decisions(cluster, json);
+      releases(cluster, json);
     });
+  }
+
+  private static void releases(GetClusterResponse cluster, JsonGenerator json) throws IOException {
+    json.writeNumberField("clusterVersion", Levels.of(cluster.getState()));
+    Json.objects(
+        json,
+        "releases",
+        new Upgrade(cluster.getState(), cluster.getRouters()).servers(),
+        server -> {
+          Build build = server.build();
+          json.writeStringField("process", server.name());
+          json.writeStringField("release", build.release());
+          json.writeStringField("commit", build.commit());
+          json.writeStringField(
+              "clusterVersions", build.release().isEmpty() ? "" : build.levels().toString());
+        });
   }
 
   private static void decisions(GetClusterResponse cluster, JsonGenerator json) throws IOException {

@@ -60,7 +60,9 @@ public final class Console {
         Map.of(
             "/cluster.json",
             new CachedPage(
-                clock, SHORT_LIFETIME, () -> ClusterJson.of(admin.cluster(), events.events())),
+                clock,
+                SHORT_LIFETIME,
+                () -> ClusterJson.of(admin.clusterWithRouters(), events.events())),
             "/history.json",
             new CachedPage(clock, LONG_LIFETIME, () -> cluster.historyJson(clock.millis())));
     this.privileged =

@@ -51,11 +51,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
     answer(
         observer,
-        () ->
-            keys.withHotKeys(
-                request.getOmitState()
-                    ? admin.cluster().toBuilder().clearState().build()
-                    : admin.cluster()));
+        () -> {
+          var cluster = request.getWithRouters() ? admin.clusterWithRouters() : admin.cluster();
+          return keys.withHotKeys(
+              request.getOmitState() ? cluster.toBuilder().clearState().build() : cluster);
+        });
   }
 
   @Override

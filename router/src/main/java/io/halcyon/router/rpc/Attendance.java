@@ -35,6 +35,7 @@ final class Attendance implements AutoCloseable {
 
   private final RouterName name;
   private final Function<RouterQuestion, RouterAnswer> answers;
+  private final List<String> contacts;
   private final NodeChannels channels;
   private final ClusterView view;
   private final ScheduledExecutorService loop;
@@ -49,12 +50,14 @@ final class Attendance implements AutoCloseable {
   Attendance(
       RouterName name,
       Function<RouterQuestion, RouterAnswer> answers,
+      List<String> contacts,
       NodeChannels channels,
       ClusterView view,
       ScheduledExecutorService loop,
       Backoff backoff) {
     this.name = name;
     this.answers = answers;
+    this.contacts = List.copyOf(contacts);
     this.channels = channels;
     this.view = view;
     this.loop = loop;
@@ -64,6 +67,7 @@ final class Attendance implements AutoCloseable {
 
   void start() {
     view.onChange(_ -> soon(this::viewChanged));
+    view.onRefusal(() -> soon(this::viewChanged));
     soon(this::attend);
   }
 
@@ -77,7 +81,8 @@ final class Attendance implements AutoCloseable {
   }
 
   private void attend() {
-    List<String> active = view.current().activeAddresses();
+    // A router that cannot serve the cluster version attends too, so that operators can find it.
+    List<String> active = view.hasRefused() ? contacts : view.current().activeAddresses();
     if (current != null && (closed || !active.contains(current.address))) {
       current.call.cancel("the router attends this node no more", null);
       current = null;

@@ -4,6 +4,8 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.v1.RouterList;
+import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.admin.NodeAdmin;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.RetryConfig;
@@ -14,6 +16,7 @@ import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.clock.ClockWatch;
+import io.halcyon.rpc.release.RouterDiscovery;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +87,16 @@ public final class ClusterLink implements AutoCloseable {
     return address -> new GrpcNodeAdmin(channels, address);
   }
 
+  /// Returns the routers of the cluster. Blocks for a few seconds at most.
+  ///
+  /// @param own is listed even if this router attends no node at the moment
+  public RouterList routers(RouterStatus own) {
+    RouterList found = RouterDiscovery.discover(view.current().state(), channels::to);
+    return found.getRoutersList().stream().anyMatch(router -> router.getId() == own.getId())
+        ? found
+        : found.toBuilder().addRouters(own).build();
+  }
+
   /// Returns the way to the other routers.
   ///
   /// @param own tells this one's name
@@ -93,7 +106,7 @@ public final class ClusterLink implements AutoCloseable {
 
   /// Begins to answer the other routers' questions. To be called once.
   public void attend(RouterName own, OwnAnswers answers) {
-    Attendance begun = new Attendance(own, answers, channels, view, loop, backoff);
+    Attendance begun = new Attendance(own, answers, contacts, channels, view, loop, backoff);
     attendance = begun;
     begun.start();
   }

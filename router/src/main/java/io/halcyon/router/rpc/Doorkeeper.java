@@ -12,6 +12,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Area;
 import io.halcyon.router.access.Caller;
+import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.GrpcSecurity;

@@ -20,6 +20,7 @@ import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;

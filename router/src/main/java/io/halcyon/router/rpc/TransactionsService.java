@@ -26,6 +26,7 @@ import io.halcyon.router.transact.SessionSink;
 import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionSession;
 import io.halcyon.router.transact.Transactions;
+import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.LongFunction;

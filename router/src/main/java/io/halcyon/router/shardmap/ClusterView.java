@@ -17,6 +17,9 @@ public final class ClusterView {
   private static final Logger log = LoggerFactory.getLogger(ClusterView.class);
 
   private final List<Consumer<ShardMap>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> refusalListeners = new CopyOnWriteArrayList<>();
+  // The version of the last state whose cluster version this build does not support, or 0.
+  private volatile long refusedVersion;
   private volatile ShardMap current = ShardMap.EMPTY;
   private volatile String problem = "no ring yet: no contact has answered";
   private volatile Runnable refresher = () -> {};
@@ -43,7 +46,9 @@ public final class ClusterView {
     ShardMap next;
     synchronized (this) {
       ShardMap before = current;
-      if (state.getVersion() <= before.version() || foreign(state, before)) {
+      // After a refusal, the state of a node that lags must not make the router ready again.
+      if (state.getVersion() <= Math.max(before.version(), refusedVersion)
+          || foreign(state, before)) {
         return false;
       }
       Optional<String> refusal = Levels.BUILD.refusal("this router", Levels.of(state));
@@ -52,6 +57,8 @@ public final class ClusterView {
         problem = refusal.get();
         // What it would write next might be in a form that is no longer read.
         current = ShardMap.EMPTY;
+        refusedVersion = state.getVersion();
+        refusalListeners.forEach(Runnable::run);
         return false;
       }
       try {
@@ -64,6 +71,7 @@ public final class ClusterView {
         return false;
       }
       current = next;
+      refusedVersion = 0;
     }
     if (log.isInfoEnabled()) {
       log.atInfo()
@@ -79,6 +87,17 @@ public final class ClusterView {
   /// Registers for every later replacement; called on the thread that delivered the state.
   public void onChange(Consumer<ShardMap> listener) {
     listeners.add(listener);
+  }
+
+  /// Returns whether the cluster has a version that this router does not support.
+  public boolean hasRefused() {
+    return refusedVersion != 0;
+  }
+
+  /// Registers for every later state that is refused for its cluster version. The listener runs
+  /// under this object's lock and must not block.
+  public void onRefusal(Runnable listener) {
+    refusalListeners.add(listener);
   }
 
   /// Sets how a fresher state can be asked for; {@link #refresh} calls it.

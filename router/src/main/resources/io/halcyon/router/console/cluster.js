@@ -1,5 +1,5 @@
 // Health, topology and data moves, from cluster.json.
-import { $, clockTime, colour, column, dot, drawn, element, numeric, size, table } from "./dom.js";
+import { $, clockTime, code, colour, column, dot, drawn, element, numeric, size, table } from "./dom.js";
 
 function findings(list) {
   const worst = list.some(f => f.severity === "CRITICAL") ? "bad" : list.some(f => f.severity === "WARNING") ? "warn" : "good";
@@ -123,6 +123,11 @@ const decisions = table("decisions", [
   column("Change", "action"),
   column("Why", "reason"),
   column("Why not", "heldBack", why => why || "–", "soft")]);
+const releases = table("releases", [
+  column("Process", "process"),
+  column("Release", "release", release => release || "–"),
+  column("Commit", "commit", code),
+  column("Supported cluster versions", "clusterVersions", versions => versions || "–", "soft")]);
 const events = table("events", [column("When", "atMillis", clockTime, "soft"), column("Event", "what", String, "rest")]);
 
 export function showCluster(cluster) {
@@ -131,6 +136,8 @@ export function showCluster(cluster) {
   ring(cluster);
   shards(cluster);
   nodes(cluster);
+  $("cluster-version").textContent = cluster.clusterId ? `(cluster version ${cluster.clusterVersion})` : "";
+  releases(cluster.releases, "None.");
   change(cluster);
   hot(cluster.hot, "Too few requests to sample.");
   decisions(cluster.decisions, cluster.whyNoDecisions);

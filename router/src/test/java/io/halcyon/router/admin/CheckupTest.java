@@ -1,6 +1,7 @@
 package io.halcyon.router.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.proto.v1.ClusterState;
@@ -12,6 +13,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Finding.Severity;
+import io.halcyon.rpc.release.Build;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -170,7 +172,25 @@ class CheckupTest {
 
     state.getNodesBuilder(0).setRelease("1.0").clearNewestLevel();
     assertThat(findings())
-        .extracting(Finding::what)
-        .containsExactly("nodes run different releases: 1.0, 2.0");
+        .extracting(Finding::where, Finding::what)
+        .containsExactly(tuple("n1", "still on 1.0, while other processes run a newer release"));
+  }
+
+  @Test
+  void aRouterThatCannotServeTheClusterVersionIsAWarning() {
+    state.setLevel(15);
+    state.getNodesBuilderList().forEach(node -> node.setRelease("0.3.0").setNewestLevel(15));
+    cluster
+        .getRoutersBuilder()
+        .addRouters(Build.reported("0.3.0", 1, 15).router(1, "a:7400"))
+        .addRouters(Build.reported("0.1.0-SNAPSHOT", 1, 10).router(2, "b:7400"));
+
+    assertThat(findings())
+        .extracting(Finding::severity, Finding::where, Finding::what)
+        .containsExactly(
+            tuple(
+                Severity.WARNING,
+                "router b:7400",
+                "cannot serve cluster version 15: it runs 0.1.0+746411f9, which supports 1 to 10"));
   }
 }

@@ -10,6 +10,7 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.release.Levels;
 import java.time.Duration;
@@ -33,7 +34,8 @@ class HistoryVersionTest {
             address -> {
               throw new AssertionError("asked " + address);
             },
-            clock);
+            clock,
+            RouterList::getDefaultInstance);
 
     assertThatThrownBy(
             () -> admin.changeHistory(HistoryChange.getDefaultInstance(), Duration.ofSeconds(1)))

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.wire.OpKind;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.router.admin.SqlPlacement;
@@ -44,7 +45,8 @@ class MixedVersionsTest {
               address -> {
                 throw new AssertionError("asked " + address);
               },
-              new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.PATIENCE));
+              new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.PATIENCE),
+              RouterList::getDefaultInstance);
       var storage =
           new TransactionStorage(
               new Transactions(

@@ -70,6 +70,10 @@ class ClusterViewTest {
 
     assertThat(view.ready()).isFalse();
     assertThat(view.problem().orElseThrow()).contains("too old", "newer release");
+    assertThat(view.accept(cluster.state().toBuilder().setVersion(8).build()))
+        .as("the state of a node that lags")
+        .isFalse();
+    assertThat(view.ready()).isFalse();
   }
 
   @Test

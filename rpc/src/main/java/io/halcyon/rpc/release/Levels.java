@@ -109,11 +109,19 @@ public record Levels(int oldest, int newest) {
   /// unless they are given up.
   public static int possible(ClusterState state) {
     return state.getNodesList().stream()
-        .filter(
-            node -> !node.getDecommissioning() || node.getLiveness() != NodeRecord.Liveness.DOWN)
+        .filter(Levels::mayRun)
         .mapToInt(node -> told(node.getOldestLevel(), node.getNewestLevel()).newest())
         .min()
         .orElse(of(state));
+  }
+
+  /// Returns whether a node runs, or is expected to run again.
+  static boolean mayRun(NodeRecord node) {
+    return !node.getDecommissioning() || node.getLiveness() != NodeRecord.Liveness.DOWN;
+  }
+
+  public boolean supports(int level) {
+    return oldest <= level && level <= newest;
   }
 
   /// Returns why a build with these levels cannot be part of a cluster, with what to do; empty if

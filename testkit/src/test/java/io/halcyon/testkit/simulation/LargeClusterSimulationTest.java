@@ -28,6 +28,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.ClusterAdmin;
@@ -275,7 +276,8 @@ class LargeClusterSimulationTest {
         new ClusterAdmin(
                 cluster.router,
                 _ -> fake(NodeAdmin.class, _ -> all),
-                new GuardedClock(clock, ClockConfig.DEFAULT, GuardedClock.PATIENCE))
+                new GuardedClock(clock, ClockConfig.DEFAULT, GuardedClock.PATIENCE),
+                RouterList::getDefaultInstance)
             .cluster();
 
     assertThat(report.getSerializedSize()).isLessThan(ChannelConfig.DEFAULT.messageBytesMax() / 2);

@@ -13,6 +13,7 @@ import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -38,6 +39,23 @@ public final class AdminConnection implements AutoCloseable {
 
   public GetClusterResponse cluster() {
     return call(stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+  }
+
+  /// Returns the same as [#cluster] with the routers, unless they cannot be found.
+  ///
+  /// A router before 0.3.0 does not list routers. The nodes are then asked directly, which needs a
+  /// route to them and a cluster without TLS: with TLS they accept only nodes and routers.
+  public GetClusterResponse clusterWithRouters() {
+    var request = GetClusterRequest.newBuilder().setWithRouters(true).build();
+    GetClusterResponse cluster = call(stub -> stub.getCluster(request));
+    if (cluster.hasRouters() || calls.usesTls()) {
+      return cluster;
+    }
+    RouterList routers = calls.routersFromNodes(cluster.getState());
+    // An empty list lacks even the router that has just answered.
+    return routers.getRoutersCount() == 0
+        ? cluster
+        : cluster.toBuilder().setRouters(routers).build();
   }
 
   /// Moves leadership away from a node and keeps it away.

@@ -1,4 +1,4 @@
-package io.halcyon.router.rpc;
+package io.halcyon.rpc;
 
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -9,19 +9,20 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Tells a service who calls, for operators. Stateless.
-final class ClientAddress implements ServerInterceptor {
+public final class ClientAddress implements ServerInterceptor {
   private static final Context.Key<String> KEY = Context.keyWithDefault("client-address", "");
 
   /// Returns `host:port` of the client whose call is being served; empty if it is not known.
-  static String current() {
+  public static String current() {
     return KEY.get();
   }
 
   /// Returns the address of the machine that a call comes from; empty if it is not known.
-  static String host(ServerCall<?, ?> call) {
+  public static String host(ServerCall<?, ?> call) {
     return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
             instanceof InetSocketAddress address
         ? address.getHostString()
@@ -37,10 +38,8 @@ final class ClientAddress implements ServerInterceptor {
   }
 
   private static String text(@Nullable SocketAddress remote) {
-    return switch (remote) {
-      case null -> "";
-      case InetSocketAddress address -> address.getHostString() + ":" + address.getPort();
-      default -> remote.toString();
-    };
+    return remote instanceof InetSocketAddress address
+        ? address.getHostString() + ":" + address.getPort()
+        : Objects.toString(remote, "");
   }
 }

@@ -1,0 +1,93 @@
+package io.halcyon.cli.admin;
+
+import io.halcyon.cli.output.OutputFormat;
+import io.halcyon.cli.output.Printer;
+import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.RouterStatus;
+import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.release.Upgrade;
+import java.util.List;
+import java.util.Locale;
+
+/// The output of `admin upgrade status`: the build of each process, and what is left to do.
+final class UpgradeReport {
+  private final GetClusterResponse cluster;
+  private final ClusterState state;
+  private final Upgrade upgrade;
+
+  UpgradeReport(GetClusterResponse cluster) {
+    this.cluster = cluster;
+    this.state = cluster.getState();
+    this.upgrade = new Upgrade(state, cluster.getRouters());
+  }
+
+  void print(Terminal terminal, OutputFormat format) {
+    List<Row> nodes = state.getNodesList().stream().map(UpgradeReport::node).toList();
+    List<Row> routers = cluster.getRouters().getRoutersList().stream().map(this::router).toList();
+    List<String> old = upgrade.old().stream().map(Upgrade.Server::name).toList();
+    Printer printer = new Printer(terminal, format);
+    if (printer.isJson()) {
+      printer.single(
+          Row.of("level", Levels.of(state))
+              .with("possible", Levels.possible(state))
+              .with("nodes", nodes)
+              .with("routers", routers)
+              .with("routersComplete", cluster.hasRouters() && upgrade.silentNodes().isEmpty())
+              .with("old", old),
+          "");
+      return;
+    }
+    printer.rows(nodes);
+    terminal.out().println();
+    if (cluster.hasRouters()) {
+      new Printer(terminal, format).rows(routers);
+    } else {
+      terminal
+          .out()
+          .println(
+              "routers are not listed: this one is older than 0.3.0; name an upgraded one with --router");
+    }
+    if (!upgrade.silentNodes().isEmpty()) {
+      terminal.out().println("routers may be missing: no answer from " + upgrade.silentNodes());
+    }
+    terminal.out().printf("%nthe cluster version is %d%s%n", Levels.of(state), nextStep(old));
+  }
+
+  private String nextStep(List<String> old) {
+    if (!old.isEmpty()) {
+      return "; still to upgrade: " + String.join(", ", old);
+    }
+    if (!upgrade.raisesLevel()) {
+      return ", the newest that all nodes support";
+    }
+    return "; all nodes support %d%s: halcyon admin upgrade finalize"
+        .formatted(
+            Levels.possible(state), cluster.hasRouters() ? "" : ". Upgrade the routers, then");
+  }
+
+  private static Row node(NodeRecord node) {
+    Build build = Build.of(node);
+    Row row =
+        Row.of("node", "n" + node.getId())
+            .with("state", node.getLiveness().name().toLowerCase(Locale.ROOT));
+    return withRelease(row, build).with("levels", build.levels());
+  }
+
+  private Row router(RouterStatus router) {
+    Build build = Build.of(router);
+    boolean known = !build.release().isEmpty();
+    String status = build.levels().supports(Levels.of(state)) ? "active" : "cannot serve";
+    Row row = Row.of("router", router.getAddress()).with("state", known ? status : "no answer");
+    return withRelease(row, build).with("levels", known ? build.levels() : null);
+  }
+
+  private static Row withRelease(Row row, Build build) {
+    return row.with("release", build.release().isEmpty() ? null : build.release())
+        .with("commit", build.commit().isEmpty() ? null : build.commit());
+  }
+}

@@ -1,0 +1,54 @@
+package io.halcyon.router.admin;
+
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.RouterList;
+import io.halcyon.router.admin.Finding.Severity;
+import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.release.Upgrade;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Finds processes that cannot serve the cluster version, and upgrades that are not finished. Pure.
+final class UpgradeFindings {
+  private UpgradeFindings() {}
+
+  static List<Finding> of(ClusterState state, RouterList routers) {
+    Upgrade upgrade = new Upgrade(state, routers);
+    int level = Levels.of(state);
+    List<Upgrade.Server> old = upgrade.old();
+    List<Finding> findings = new ArrayList<>();
+    for (Upgrade.Server server : upgrade.servers()) {
+      Build build = server.build();
+      // A founding node that has yet to register, or an old router that did not respond.
+      if (build.release().isEmpty()) {
+        continue;
+      }
+      if (!build.levels().supports(level)) {
+        findings.add(
+            new Finding(
+                Severity.WARNING,
+                server.name(),
+                "cannot serve cluster version %d: it runs %s, which supports %s"
+                    .formatted(level, build, build.levels()),
+                "restart it with the release that the other processes run, or stop it"));
+      } else if (old.contains(server)) {
+        findings.add(
+            new Finding(
+                Severity.NOTICE,
+                server.name(),
+                "still on " + build + ", while other processes run a newer release",
+                "continue the rolling upgrade; halcyon admin upgrade status lists all processes"));
+      }
+    }
+    if (old.isEmpty() && upgrade.raisesLevel()) {
+      findings.add(
+          new Finding(
+              Severity.NOTICE,
+              "cluster",
+              "every node is upgraded, but the upgrade is not finalized",
+              "once you will not roll back: halcyon admin upgrade finalize"));
+    }
+    return findings;
+  }
+}
