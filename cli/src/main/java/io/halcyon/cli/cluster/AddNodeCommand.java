@@ -26,6 +26,7 @@ final class AddNodeCommand implements Callable<Integer> {
     try (var control = ClusterControl.existing(data.directory, terminal)) {
       int number = control.cluster().nodes().size() + 1;
       Member added = new MemberPorts(control.cluster()).node(number);
+      control.checkSettings(List.of(added));
       control.add(added);
       control.start(List.of(added), data.patience);
       return 0;

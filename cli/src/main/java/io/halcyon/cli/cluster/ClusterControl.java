@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
@@ -10,8 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -21,6 +24,9 @@ final class ClusterControl implements AutoCloseable {
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(25);
   private static final long POLL_MILLIS = 100;
   private static final int LOG_LINES = 5;
+
+  /// Exists from the creation of a cluster until it has been ready once.
+  private static final String NEVER_READY_FILE = "never-ready";
 
   private final Path directory;
   private final Terminal terminal;
@@ -76,6 +82,85 @@ final class ClusterControl implements AutoCloseable {
   synchronized void add(Member member) throws IOException {
     cluster = cluster.with(member);
     cluster.save(directory);
+  }
+
+  /// Records a new cluster, unless its members would refuse their settings.
+  ///
+  /// @throws CommandFailure if they would
+  synchronized void found(LocalCluster founded) throws IOException, InterruptedException {
+    cluster = founded;
+    checkSettings(founded.members());
+    if (founded.tls()) {
+      LocalCertificates.in(LocalCluster.certificates(directory));
+    }
+    Files.writeString(directory.resolve(NEVER_READY_FILE), "");
+    founded.save(directory);
+  }
+
+  /// Checks the settings file, if there is one, for the roles of some members.
+  ///
+  /// @throws CommandFailure if a member would refuse it
+  void checkSettings(List<Member> members) throws IOException, InterruptedException {
+    Set<Boolean> checkedRoles = new HashSet<>();
+    for (Member member : members) {
+      if (!cluster.config().isEmpty() && checkedRoles.add(member.isNode())) {
+        Optional<String> problem = MemberProcess.settingsProblem(member, cluster, directory);
+        if (problem.isPresent()) {
+          throw new CommandFailure(member.name() + " cannot start: " + problem.get());
+        }
+      }
+    }
+  }
+
+  /// Starts all members that do not run. If that fails, they are stopped again, unless the cluster
+  /// has been ready before and keeps a majority of its nodes: it may serve without the failed
+  /// member.
+  void startAll(Duration patience) throws IOException, InterruptedException {
+    Path neverReady = directory.resolve(NEVER_READY_FILE);
+    List<String> runningBefore = names(running(cluster.members()));
+    long deadline = MemberProcess.nowNanos() + patience.toNanos();
+    try {
+      start(cluster.members(), patience);
+    } catch (CommandFailure | IOException failure) {
+      if (Files.exists(neverReady) || !keepsMajority(deadline)) {
+        stop(
+            cluster.members().stream()
+                .filter(member -> !runningBefore.contains(member.name()))
+                .toList());
+      }
+      List<String> left = names(running(cluster.members()));
+      if (!left.isEmpty()) {
+        say(
+            "Still running: %s. To stop them: halcyon cluster stop --data %s"
+                .formatted(String.join(", ", left), directory));
+      }
+      throw failure;
+    }
+    Files.deleteIfExists(neverReady);
+  }
+
+  /// Returns whether a majority of the nodes becomes ready, or still runs at the deadline.
+  private boolean keepsMajority(long deadlineNanos) throws InterruptedException {
+    int majority = cluster.nodes().size() / 2 + 1;
+    while (true) {
+      List<Member> nodes = running(cluster.nodes());
+      if (nodes.size() < majority) {
+        return false;
+      }
+      long ready = nodes.stream().filter(node -> MemberProcess.unready(node).isEmpty()).count();
+      if (ready >= majority || MemberProcess.nowNanos() - deadlineNanos > 0) {
+        return true;
+      }
+      new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static List<Member> running(List<Member> members) {
+    return members.stream().filter(member -> MemberProcess.process(member).isPresent()).toList();
+  }
+
+  private static List<String> names(List<Member> members) {
+    return members.stream().map(Member::name).toList();
   }
 
   /// Starts those of the members that do not run, and waits until they are ready.
@@ -175,7 +260,7 @@ final class ClusterControl implements AutoCloseable {
                 "no member "
                     + name
                     + "; there are "
-                    + String.join(", ", cluster.members().stream().map(Member::name).toList())));
+                    + String.join(", ", names(cluster.members()))));
   }
 
   private synchronized void say(String line) {

@@ -2,10 +2,14 @@ package io.halcyon.cli.cluster;
 
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.certificates.Subject;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.server.JvmDefaults;
+import io.halcyon.cli.server.ServerConfig;
+import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Machine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -17,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,6 +31,7 @@ import java.util.regex.Pattern;
 /// and its time of start are those that were noted when it was started.
 final class MemberProcess {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
+  private static final String CONSOLE_PORT = "router.console.https-port";
   private static final int HTTP_MILLIS_MAX = 1_000;
   private static final int REASON_BYTES_MAX = 500;
 
@@ -58,6 +64,33 @@ final class MemberProcess {
   ///
   /// @return the member with its process noted
   static Member start(Member member, LocalCluster cluster, Path directory) throws IOException {
+    List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
+    arguments.addAll(consoleFlags(member, cluster));
+    Process process =
+        halcyon(arguments, cluster)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member, directory).toFile()))
+            .start();
+    return member.running(process.pid(), startMillis(process.toHandle()));
+  }
+
+  /// Returns why a member would refuse its settings; empty if it accepts them. A JVM like the
+  /// member's decides, because some defaults follow its heap.
+  static Optional<String> settingsProblem(Member member, LocalCluster cluster, Path directory)
+      throws IOException, InterruptedException {
+    List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
+    arguments.addFirst("config");
+    Process process =
+        halcyon(arguments, cluster).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    try (InputStream errors = process.getErrorStream()) {
+      String message = new String(errors.readAllBytes(), StandardCharsets.UTF_8).strip();
+      return process.waitFor() == 0
+          ? Optional.empty()
+          : Optional.of(message.replaceFirst("^error: ", ""));
+    }
+  }
+
+  private static ProcessBuilder halcyon(List<String> arguments, LocalCluster cluster) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       // A session of its own: closing the terminal does not end it.
@@ -78,25 +111,44 @@ final class MemberProcess {
       command.addAll(List.of(more.strip().split("\\s+")));
     }
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.halcyon.cli.Main"));
-    command.addAll(
-        member.isNode() ? nodeFlags(member, cluster, directory) : routerFlags(member, cluster));
-    if (cluster.tls()) {
-      command.addAll(tlsFlags(member, LocalCluster.certificates(directory).toAbsolutePath()));
-    }
-    if (!cluster.config().isEmpty()) {
-      command.add("--config=" + cluster.config());
-    }
+    command.addAll(arguments);
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member, directory).toFile()));
+            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     // What is meant for the commands must not reach the servers.
     builder.environment().remove("HALCYON_CONFIG");
     // What the compilers have freed stays resident in each of glibc's arenas, eight for each core.
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
-    Process process = builder.start();
-    return member.running(process.pid(), startMillis(process.toHandle()));
+    return builder;
+  }
+
+  private static List<String> arguments(Member member, LocalCluster cluster, Path directory) {
+    List<String> arguments =
+        new ArrayList<>(
+            member.isNode() ? nodeFlags(member, cluster, directory) : routerFlags(member, cluster));
+    if (cluster.tls()) {
+      arguments.addAll(tlsFlags(member, LocalCluster.certificates(directory).toAbsolutePath()));
+    }
+    if (!cluster.config().isEmpty()) {
+      arguments.add("--config=" + cluster.config());
+    }
+    return arguments;
+  }
+
+  /// The routers share their settings but cannot share a port, so each takes the next one.
+  private static List<String> consoleFlags(Member member, LocalCluster cluster) throws IOException {
+    int position = cluster.routers().stream().map(Member::name).toList().indexOf(member.name());
+    if (position < 1) {
+      return List.of();
+    }
+    ConfigLoader<ServerConfig> settings = ConfigLoader.of("", ServerConfig.DEFAULT);
+    if (!cluster.config().isEmpty()) {
+      try (TextInput text = new TextInput(Files.newInputStream(Path.of(cluster.config())))) {
+        settings.file(cluster.config(), text.readAllAsString());
+      }
+    }
+    long first = settings.environment(System.getenv(), Set.of()).integer(CONSOLE_PORT);
+    return first == 0 ? List.of() : List.of("--" + CONSOLE_PORT + "=" + (first + position));
   }
 
   private static List<String> nodeFlags(Member node, LocalCluster cluster, Path directory) {

@@ -26,7 +26,9 @@ final class RestartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (var control = ClusterControl.existing(data.directory, terminal)) {
-      for (Member member : names.stream().map(control::member).toList()) {
+      List<Member> members = names.stream().map(control::member).toList();
+      control.checkSettings(members);
+      for (Member member : members) {
         control.stop(List.of(member));
         control.start(List.of(member), data.patience);
       }

@@ -1,6 +1,5 @@
 package io.halcyon.cli.cluster;
 
-import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.cli.connection.TlsExports;
 import io.halcyon.cli.output.Terminal;
 import java.io.IOException;
@@ -94,24 +93,25 @@ final class StartCommand implements Callable<Integer> {
             List.of());
     try (var control = ClusterControl.open(data.directory, terminal, founded)) {
       if (control.cluster().members().isEmpty()) {
-        found(control);
+        control.found(withMembers(founded));
+      } else {
+        control.checkSettings(control.cluster().members());
       }
       start(control);
       return 0;
     }
   }
 
-  private void found(ClusterControl control) throws IOException {
-    if (tls) {
-      LocalCertificates.in(LocalCluster.certificates(data.directory));
-    }
-    MemberPorts ports = new MemberPorts(control.cluster());
+  private LocalCluster withMembers(LocalCluster empty) {
+    MemberPorts ports = new MemberPorts(empty);
+    LocalCluster cluster = empty;
     for (int i = 1; i <= nodes; i++) {
-      control.add(ports.node(i));
+      cluster = cluster.with(ports.node(i));
     }
     for (int i = 1; i <= routers; i++) {
-      control.add(ports.router(i));
+      cluster = cluster.with(ports.router(i));
     }
+    return cluster;
   }
 
   private void start(ClusterControl control) throws IOException, InterruptedException {
@@ -122,7 +122,7 @@ final class StartCommand implements Callable<Integer> {
             "Starting %d nodes and %d routers in %s ...%n",
             cluster.nodes().size(), cluster.routers().size(), data.directory);
     terminal.flush();
-    control.start(cluster.members(), data.patience);
+    control.startAll(data.patience);
     String addresses =
         cluster.routers().stream().map(Member::address).collect(Collectors.joining(","));
     terminal.out().println("The cluster is ready.");

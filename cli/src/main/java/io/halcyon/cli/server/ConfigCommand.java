@@ -8,7 +8,7 @@ import io.halcyon.core.config.Setting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,14 +31,8 @@ import picocli.CommandLine.Unmatched;
 public final class ConfigCommand implements Callable<Integer> {
   private final Terminal terminal;
 
-  /// Whose settings.
-  enum Server {
-    NODE,
-    ROUTER
-  }
-
   @Parameters(paramLabel = "SERVER", description = "node or router.")
-  private Server server = Server.NODE;
+  private ServerRole server = ServerRole.NODE;
 
   @Mixin private final ConfigOptions configuration = new ConfigOptions();
   @Unmatched private List<String> flags = new ArrayList<>();
@@ -59,9 +53,9 @@ public final class ConfigCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    String prefix = server.name().toLowerCase(Locale.ROOT) + ".";
+    String prefix = server.group() + ".";
     Printer printer = new Printer(terminal, format);
-    for (Setting setting : configuration.load(System.getenv(), flags).settings()) {
+    for (Setting setting : configuration.load(Set.of(server), System.getenv(), flags).settings()) {
       if (setting.key().startsWith(prefix)
           && !(changed && setting.layer() == Setting.Layer.DEFAULT)) {
         printer.row(

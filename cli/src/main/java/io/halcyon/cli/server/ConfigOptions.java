@@ -46,10 +46,14 @@ final class ConfigOptions {
       description = "YAML file with settings (env HALCYON_CONFIG).")
   private String file = "";
 
+  /// Loads the settings of some roles. Those of another role keep their defaults and are not
+  /// validated: a shared file may be valid for it only with that process's own flags.
+  ///
   /// @param flags of the form `--key=value`
   /// @throws io.halcyon.core.config.ConfigException with every problem
   /// @throws IOException if the file cannot be read
-  Configured<ServerConfig> load(Map<String, String> environment, List<String> flags)
+  Configured<ServerConfig> load(
+      Set<ServerRole> roles, Map<String, String> environment, List<String> flags)
       throws IOException {
     @Nullable String text = null;
     if (!file.isEmpty()) {
@@ -64,6 +68,11 @@ final class ConfigOptions {
       loader.file(file, text);
     }
     loader.environment(environment, OTHER_VARIABLES).flags(flags);
+    for (ServerRole role : ServerRole.values()) {
+      if (!roles.contains(role)) {
+        loader.ignore(role.group());
+      }
+    }
     return MachineDefaults.apply(loader, Machine.current()).load();
   }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,7 +60,11 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
+    Configured<ServerConfig> config =
+        configuration.load(
+            withRouter ? Set.of(ServerRole.NODE, ServerRole.ROUTER) : Set.of(ServerRole.NODE),
+            System.getenv(),
+            flags);
     terminal.flush();
     Logs.forServer(logs.json());
     ServerProcess.logBuild();

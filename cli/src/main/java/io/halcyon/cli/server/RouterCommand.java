@@ -7,6 +7,7 @@ import io.halcyon.router.Router;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -41,7 +42,8 @@ public final class RouterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
+    Configured<ServerConfig> config =
+        configuration.load(Set.of(ServerRole.ROUTER), System.getenv(), flags);
     terminal.flush();
     Logs.forServer(logs.json());
     ServerProcess.logBuild();

@@ -39,6 +39,17 @@ class ConfigFileTest {
   }
 
   @Test
+  void aRoleValidatesOnlyItsOwnSettingsButKnowsAllKeys() throws IOException {
+    assertThat(config("router: {audit-access: true, console: {https-port: 1}}", UTF_8).code())
+        .isZero();
+    assertThat(config("router: {audit-acess: true}", UTF_8).err()).contains("is unknown");
+    assertThat(Run.halcyon(List.of("config", "router", "--node.advertise-ip=10.0.0.1")).code())
+        .isZero();
+    assertThat(Run.halcyon(List.of("config", "node", "--node.advertise-ip=10.0.0.1")).code())
+        .isEqualTo(2);
+  }
+
+  @Test
   void aNoBreakSpaceIsNamed() throws IOException {
     assertThat(config("node:\n  data:\u00a0/data\n  labels:\n", UTF_8).err())
         .endsWith("line 2 has a no-break space");

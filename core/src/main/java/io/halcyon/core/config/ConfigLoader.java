@@ -131,6 +131,15 @@ public final class ConfigLoader<T extends Record> {
     return this;
   }
 
+  /// Discards what the layers added so far say about a group, which then keeps its defaults.
+  /// Unknown keys in it remain errors.
+  ///
+  /// @param group for instance `router`
+  public ConfigLoader<T> ignore(String group) {
+    given.keySet().removeIf(key -> key.startsWith(group + "."));
+    return this;
+  }
+
   /// Returns the value of an integer key in the layers added so far, or else its default. A
   /// malformed value counts as absent here, and {@link #load} reports it.
   public long integer(String name) {

@@ -1,0 +1,14 @@
+package io.halcyon.cli.server;
+
+import java.util.Locale;
+
+/// The kinds of server, each with its own group of settings.
+enum ServerRole {
+  NODE,
+  ROUTER;
+
+  /// Returns the first part of the keys of its settings.
+  String group() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
