@@ -73,6 +73,15 @@
                     <exclude>META-INF/versions/**</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <!-- Shading would rewrite these; the transformers below add them unchanged. -->
+                  <artifact>io.halcyon:rpc</artifact>
+                  <excludes>
+                    <exclude>io/halcyon/rpc/Endpoints.class</exclude>
+                    <exclude>io/halcyon/rpc/tls/Login.class</exclude>
+                    <exclude>io/halcyon/rpc/tls/Tls.class</exclude>
+                  </excludes>
+                </filter>
               </filters>
               <relocations>
                 <relocation><pattern>io.grpc.</pattern><shadedPattern>io.halcyon.client.shaded.io.grpc.</shadedPattern></relocation>
@@ -92,6 +101,18 @@
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/halcyon/rpc/Endpoints.class</resource>
+                  <file>${project.basedir}/../rpc/target/classes/io/halcyon/rpc/Endpoints.class</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/halcyon/rpc/tls/Login.class</resource>
+                  <file>${project.basedir}/../rpc/target/classes/io/halcyon/rpc/tls/Login.class</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>io/halcyon/rpc/tls/Tls.class</resource>
+                  <file>${project.basedir}/../rpc/target/classes/io/halcyon/rpc/tls/Tls.class</file>
+                </transformer>
               </transformers>
             </configuration>
           </execution>

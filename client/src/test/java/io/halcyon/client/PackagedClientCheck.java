@@ -3,6 +3,8 @@ package io.halcyon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.tls.Login;
+import io.halcyon.rpc.tls.Tls;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URL;
@@ -75,6 +77,10 @@ class PackagedClientCheck {
       try (var client =
           (AutoCloseable) type.getMethod("connect", String[].class).invoke(null, addresses)) {
         type.getMethod("put", String.class, String.class).invoke(client, "greeting", "hello");
+      }
+      // These name types of gRPC and Netty that are absent, and must load all the same.
+      for (Class<?> shared : List.of(Tls.class, Login.class)) {
+        assertThat(Class.forName(shared.getName(), true, loader).getClassLoader()).isSameAs(loader);
       }
       try (HalcyonClient client = HalcyonClient.connect(router.address())) {
         assertThat(client.get("greeting").map(Entry::text)).contains("hello");

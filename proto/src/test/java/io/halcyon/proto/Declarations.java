@@ -18,23 +18,21 @@ import java.util.stream.Stream;
 /// What peers and generated code rely on in .proto files, one line for each declaration. A change
 /// is compatible if it only adds lines.
 ///
-/// At a release, `main` is run in the module's directory to record them.
+/// At a release, `testkit/record-release.sh` runs `main` to record them.
 final class Declarations {
-  static final Path RELEASED = Path.of("src", "test", "resources", "released.txt");
-  private static final Path CLASSES = Path.of("target", "classes");
-
   private Declarations() {}
 
+  /// @param arguments the directory of the generated classes, and the file to write
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
-    Files.write(RELEASED, ofBuild());
+    Files.write(Path.of(arguments[1]), ofClasses(Path.of(arguments[0])));
   }
 
-  static List<String> ofBuild() throws IOException, ReflectiveOperationException {
+  static List<String> ofClasses(Path classes) throws IOException, ReflectiveOperationException {
     List<String> lines = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(CLASSES)) {
+    try (Stream<Path> files = Files.walk(classes)) {
       for (Path file : files.sorted().toList()) {
         String name =
-            CLASSES.relativize(file).toString().replace(file.getFileSystem().getSeparator(), ".");
+            classes.relativize(file).toString().replace(file.getFileSystem().getSeparator(), ".");
         if (name.endsWith(".class") && !name.contains("$")) {
           Class<?> type = Class.forName(name.substring(0, name.length() - ".class".length()));
           if (GeneratedFile.class.isAssignableFrom(type)) {

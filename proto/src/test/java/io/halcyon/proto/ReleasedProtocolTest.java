@@ -6,23 +6,30 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.halcyon.proto.v1.PutRequest;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Released clients, and the servers of a rolling upgrade, still understand this build.
 class ReleasedProtocolTest {
-  @Test
-  void everyReleasedDeclarationIsUnchanged() throws Exception {
-    List<String> broken = new ArrayList<>(Files.readAllLines(Declarations.RELEASED));
+  @SuppressWarnings("StreamResourceLeak") // JUnit closes it
+  static Stream<Path> releases() throws IOException {
+    return Files.list(Path.of("src", "test", "resources", "released"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void everyReleasedDeclarationIsUnchanged(Path release) throws Exception {
+    List<String> broken = new ArrayList<>(Files.readAllLines(release));
     assertThat(broken).isNotEmpty();
 
-    broken.removeAll(Declarations.ofBuild());
+    broken.removeAll(Declarations.ofClasses(Path.of("target", "classes")));
 
     assertThat(broken).as("released declarations that were removed or changed").isEmpty();
   }

@@ -15,8 +15,9 @@ import javax.net.ssl.SSLException;
 /// Translates {@link Tls} and {@link Login} into the types of gRPC and Netty.
 ///
 /// Those two are public API, so the client's jar has them under their own names, while it relocates
-/// this class and the libraries. A server on the same class path may get either copy of them, and
-/// works with both as long as only the JDK's types pass between them and this class.
+/// this class and the libraries. The copies in both jars are the same bytes, and serve both copies
+/// of this class as long as only the JDK's types pass between them and it. For their four older
+/// methods that use other types, see `src/build/AddRelocatedMethods.java`.
 public final class GrpcSecurity {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

@@ -11,43 +11,61 @@ import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were compiled against the released client and testkit still link and compile.
-/// `released-api.jar` holds their released classes and those that their signatures expose;
-/// CONTRIBUTING.md says how it is made.
+/// Programs that were compiled against a released client, testkit or Testcontainers module still
+/// link and compile. For each release, a jar in `released-api` holds their classes and those that
+/// their signatures expose; CONTRIBUTING.md says how it is made.
 class ReleasedApiTest {
-  private static final Path RELEASED = Path.of("src", "test", "resources", "released-api.jar");
+  private static final Path RELEASED = Path.of("src", "test", "resources", "released-api");
+  private static final Path TESTCONTAINERS = Path.of("..", "testcontainers", "target", "classes");
 
   @TempDir Path directory;
 
-  @Test
-  void theApiHasOnlyGrown() throws IOException {
-    assertThat(breaks(ofThisBuild(_ -> true))).isEmpty();
+  @SuppressWarnings("StreamResourceLeak") // JUnit closes it
+  static Stream<Path> releases() throws IOException {
+    return Files.list(RELEASED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theApiHasOnlyGrown(Path release) throws IOException {
+    assertThat(breaks(release, ofThisBuild(release, _ -> true))).isEmpty();
   }
 
   @Test
   void aRemovedClassIsNoticed() throws IOException {
-    assertThat(breaks(ofThisBuild(name -> !name.equals("io/halcyon/client/Scan.class"))))
-        .contains("REMOVED CLASS", "io.halcyon.client.Scan");
+    Path release = RELEASED.resolve("0.2.0.jar");
+    Path build = ofThisBuild(release, name -> !name.matches(".*/(Scan|HalcyonContainer)\\.class"));
+    assertThat(breaks(release, build))
+        .contains("REMOVED CLASS", "io.halcyon.client.Scan", "HalcyonContainer");
   }
 
   /// Returns a jar with today's versions of the released classes.
-  private Path ofThisBuild(Predicate<String> wanted) throws IOException {
+  private Path ofThisBuild(Path release, Predicate<String> wanted) throws IOException {
     Path jar = directory.resolve("build.jar");
-    try (ZipFile released = new ZipFile(RELEASED.toFile());
+    try (ZipFile released = new ZipFile(release.toFile());
+        URLClassLoader classes =
+            new URLClassLoader(
+                new URL[] {TESTCONTAINERS.toUri().toURL()}, getClass().getClassLoader());
         ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
       for (String name : released.stream().map(ZipEntry::getName).filter(wanted).toList()) {
-        try (InputStream in = ReleasedApiTest.class.getResourceAsStream("/" + name)) {
+        try (InputStream in = classes.getResourceAsStream(name)) {
           if (in != null) {
             out.putNextEntry(new ZipEntry(name));
             var _ = in.transferTo(out);
@@ -59,12 +77,18 @@ class ReleasedApiTest {
   }
 
   /// Returns japicmp's report of the incompatible changes; empty if there are none.
-  private static String breaks(Path build) {
+  private static String breaks(Path release, Path build) {
+    JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
+    // The superclass of the container, whose library is not on this class path.
+    comparison
+        .getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(
+            List.of(Pattern.compile("org\\.testcontainers\\..*")));
     List<JApiClass> broken =
         new ArrayList<>(
-            new JarArchiveComparator(new JarArchiveComparatorOptions())
+            new JarArchiveComparator(comparison)
                 .compare(
-                    new JApiCmpArchive(RELEASED.toFile(), "released"),
+                    new JApiCmpArchive(release.toFile(), "released"),
                     new JApiCmpArchive(build.toFile(), "build")));
     assertThat(broken).isNotEmpty();
     Options options = Options.newDefault();

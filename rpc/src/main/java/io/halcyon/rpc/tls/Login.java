@@ -23,7 +23,7 @@ public record Login(String user, String password) {
     return SCHEME + Base64.getEncoder().encodeToString(both);
   }
 
-  /// Returns the headers of a call. In the client's jar their type is a relocated one.
+  /// Returns the headers of a call. Needs `io.halcyon:rpc` on the class path.
   public Metadata headers() {
     return GrpcSecurity.headers(this);
   }

@@ -134,14 +134,14 @@ public final class Tls {
         other.isMember());
   }
 
-  /// Returns the context of a gRPC server. In the client's jar its type is a relocated one.
+  /// Returns the context of a gRPC server. Needs `io.halcyon:rpc` on the class path.
   ///
   /// @throws IOException if there is no certificate to show
   public SslContext grpcServer() throws IOException {
     return GrpcSecurity.serverContext(this);
   }
 
-  /// Returns a context for gRPC channels. In the client's jar its type is a relocated one.
+  /// Returns a context for gRPC channels. Needs `io.halcyon:rpc` on the class path.
   public SslContext grpcClient() {
     return GrpcSecurity.clientContext(this);
   }
