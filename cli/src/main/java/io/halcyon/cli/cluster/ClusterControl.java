@@ -117,12 +117,13 @@ final class ClusterControl implements AutoCloseable {
   /// member.
   void startAll(Duration patience) throws IOException, InterruptedException {
     Path neverReady = directory.resolve(NEVER_READY_FILE);
+    boolean firstStart = StrictFiles.exists(neverReady);
     List<String> runningBefore = names(running(cluster.members()));
     long deadline = MemberProcess.nowNanos() + patience.toNanos();
     try {
       start(cluster.members(), patience);
     } catch (CommandFailure | IOException failure) {
-      if (Files.exists(neverReady) || !keepsMajority(deadline)) {
+      if (firstStart || !keepsMajority(deadline)) {
         stop(
             cluster.members().stream()
                 .filter(member -> !runningBefore.contains(member.name()))
