@@ -1,5 +1,6 @@
 <!-- Commands: warnings to standard error, so that output stays clean. -->
 <configuration>
+  <property scope="context" name="halcyon.log.commands" value="true"/>
   <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="io.halcyon.cli.output.TextLogEncoder"><brief>true</brief></encoder>

@@ -1,12 +1,19 @@
 package io.halcyon.cli.output;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
 import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
 
-/// Chooses where logs go. Must be called before the first logger exists; a later choice wins until
-/// then. Whoever sets `logback.configurationFile` decides alone.
+/// Chooses where logs go; a later choice wins. Whoever sets `logback.configurationFile` decides
+/// alone.
 public final class Logs {
   private static final String CONFIGURATION = "logback.configurationFile";
   private static final String CHOSEN = "halcyon.log.chosen";
+
+  /// A property of Logback's context, which only `logback-cli.xml` sets.
+  private static final String FOR_COMMANDS = "halcyon.log.commands";
 
   private Logs() {}
 
@@ -31,6 +38,23 @@ public final class Logs {
     if (given == null || given.equals(System.getProperty(CHOSEN))) {
       System.setProperty(CONFIGURATION, resource);
       System.setProperty(CHOSEN, resource);
+      if (given != null && !given.equals(resource)) {
+        replaceThatOfCommands();
+      }
+    }
+  }
+
+  /// Logback reads its configuration for the first logger, which a library may have created
+  /// already: Netty does while the addresses in the settings are validated.
+  private static void replaceThatOfCommands() {
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+        && context.getProperty(FOR_COMMANDS) != null) {
+      context.reset();
+      try {
+        new ContextInitializer(context).autoConfig();
+      } catch (JoranException e) {
+        throw new IllegalStateException("the log configuration cannot be read", e);
+      }
     }
   }
 }
