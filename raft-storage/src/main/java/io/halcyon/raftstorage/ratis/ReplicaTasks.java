@@ -121,15 +121,14 @@ final class ReplicaTasks {
               idle.purgeable(
                   closed, Math.min(applied, needed), LogInspection.commonIndex(division)));
       last = Math.max(last, erasure.purgeable(closed, Math.min(applied, needed)));
-      if (store.durableIndex() < last
-          || applied - store.durableIndex() >= retention.flushEntries()) {
+      if (lastFlushed(store) < last || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
       }
       RaftConfiguration members = division.getRaftConf();
       if (last != LogRetention.NOTHING && members.getLogEntryIndex() <= applied) {
         saved.catchUp(members);
         // Ratis reports a failure itself.
-        var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
+        var _ = division.getRaftLog().purge(Math.min(last, lastFlushed(store)));
         idle.purged();
       }
       if (idle.shouldSeal()) {
@@ -148,6 +147,12 @@ final class ReplicaTasks {
     } finally {
       flushing.set(false);
     }
+  }
+
+  /// A store that was never flushed reports index 0, but does not contain entry 0.
+  private static long lastFlushed(ShardStore store) {
+    AppliedPosition durable = store.durable();
+    return durable.term() == 0 ? LogRetention.NOTHING : durable.index();
   }
 
   private void compactSmallFiles(StoreHome home) {

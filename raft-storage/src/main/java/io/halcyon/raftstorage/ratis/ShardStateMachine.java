@@ -76,6 +76,9 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
 
+  /// What counts as applied and durable while the store is empty.
+  private volatile AppliedPosition replayStart = ReplayStart.BEFORE_ENTRY_ZERO;
+
   /// Term of the last configuration entry applied; used on the apply thread only.
   private long configurationTerm;
 
@@ -88,12 +91,15 @@ final class ShardStateMachine extends BaseStateMachine
   }
 
   private void adopt(ShardStore store) {
-    AppliedPosition applied = store.applied();
+    setApplied(store.applied());
+    events.restored(store);
+  }
+
+  private void setApplied(AppliedPosition applied) {
     setLastAppliedTermIndex(
         applied.term() == 0
             ? TermIndex.INITIAL_VALUE
             : TermIndex.valueOf(applied.term(), applied.index()));
-    events.restored(store);
   }
 
   @Override
@@ -102,6 +108,10 @@ final class ShardStateMachine extends BaseStateMachine
     super.initialize(server, groupId, storage);
     this.storage = storage;
     Path current = storage.getStorageDir().getCurrentDir().toPath();
+    if (home.durable().term() == 0) {
+      replayStart = ReplayStart.ofEmptyStore(current);
+      setApplied(replayStart);
+    }
     names = new SegmentNames(current, this::division);
     membersFile = new MembersFile(current);
     syncMark = new SyncMark(current);
@@ -437,7 +447,8 @@ final class ShardStateMachine extends BaseStateMachine
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    AppliedPosition durable = home.durable();
+    AppliedPosition flushed = home.durable();
+    AppliedPosition durable = flushed.term() == 0 ? replayStart : flushed;
     return durable.term() == 0 ? null : DurablePoint.of(durable);
   }
 
