@@ -8,6 +8,7 @@ import io.halcyon.node.repair.ReplicaRepair;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.raftstorage.engine.ReadErrors;
+import io.halcyon.raftstorage.log.ApplyFailures;
 import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// Takes in the failures of a node's replicas, and brings them back, each once at a time: those
 /// that are damaged are replaced from the others, those that the disk has stopped, since it was
-/// full for instance, are opened again until that succeeds. One that has met a bug stays as it is.
+/// full for instance, are opened again until that succeeds. One that cannot apply its log is
+/// replaced, too. One that has met another bug stays as it is.
 ///
 /// A mark in the data directory says that a replacement is under way. Without it, a node that
 /// restarts in between would take the empty replica for a voter that has forgotten nothing.
@@ -94,10 +96,14 @@ final class Repairs {
   }
 
   private static boolean recoverable(Failure failure) {
-    return failure instanceof Failure.Corrupted || failure instanceof Failure.Unavailable;
+    return needsReplacement(failure) || failure instanceof Failure.Unavailable;
   }
 
-  /// Reports a replica that is out of service, and brings it back unless it has met a bug.
+  private static boolean needsReplacement(Failure failure) {
+    return failure instanceof Failure.Corrupted || ApplyFailures.isException(failure);
+  }
+
+  /// Reports a replica that is out of service, and brings it back if that is possible.
   void failed(ShardId shard, Failure failure) {
     if (Removals.mayExplain(shard, failure)) {
       resources.background().execute(() -> reportUnlessMoved(shard, failure));
@@ -145,7 +151,8 @@ final class Repairs {
     try {
       // Removed only if nothing has failed since the last failure was taken.
       while (!failures.remove(shard, TAKEN)) {
-        boolean damaged = failures.put(shard, TAKEN) instanceof Failure.Corrupted;
+        Failure latest = failures.put(shard, TAKEN);
+        boolean damaged = latest != null && needsReplacement(latest);
         // The mark cannot be written to a full disk, nor looked for on a failing one.
         var _ = resources.refusals().insist(() -> unwanted(shard), () -> recover(shard, damaged));
         if (Thread.interrupted()) {
@@ -250,13 +257,18 @@ final class Repairs {
       node.holdings().open(shard, List.of());
     }
 
-    /// A replica that could not read has forgotten nothing and served nothing wrong.
+    /// A replica that could not read, or has stalled, has forgotten nothing and served nothing
+    /// wrong.
     @Override
     public void resume(ShardId shard) throws InterruptedException {
       Replica open = node.replicas().find(shard.value());
       if ((open == null || open.problem() != null)
           && !resources.directory().isRepairing(shard)
-          && health.recentDamage(shard).filter(ReadErrors::isReadError).isPresent()) {
+          && health
+              .recentDamage(shard)
+              .filter(
+                  damage -> ReadErrors.isReadError(damage) || ApplyFailures.isRepeatedStall(damage))
+              .isPresent()) {
         reopen(shard);
       }
     }

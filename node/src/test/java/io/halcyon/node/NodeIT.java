@@ -17,6 +17,7 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.raftstorage.log.ApplyFailures;
 import io.halcyon.raftstorage.log.Removals;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.EventLoops;
@@ -398,6 +399,22 @@ class NodeIT {
     active.repairs().failed(damaged, new Failure.Corrupted(damaged, "says the test"));
     awaitUnready(node, "cannot note the repair");
     Files.delete(inTheWay);
+    awaitReady();
+  }
+
+  @Test
+  void aReplicaThatCannotApplyItsLogIsReportedAndRebuilt() throws Exception {
+    Node node = firstOfThree();
+    ActiveNode active = node.current().orElseThrow();
+    ShardId shard = new ShardId(1);
+    Path inTheWay = refuse("repairing/" + shard);
+
+    active.repairs().failed(shard, ApplyFailures.threw("says the test"));
+
+    assertThat(active.repairs().outOfService()).containsOnlyKeys(shard);
+    Files.delete(inTheWay);
+    await("the rebuild", () -> active.repairs().outOfService().isEmpty());
+    assertThat(config(1).data().resolve("damaged/" + shard)).isDirectory();
     awaitReady();
   }
 

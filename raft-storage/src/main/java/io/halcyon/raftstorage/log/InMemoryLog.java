@@ -221,7 +221,7 @@ public final class InMemoryLog implements ReplicatedLog {
           case HalcyonException e when e.failure() instanceof Failure.Corrupted c -> c;
           case MalformedEntryException e ->
               new Failure.Corrupted(group.shard(), String.valueOf(e.getMessage()));
-          default -> new Failure.Internal("applying an entry failed: " + cause);
+          default -> ApplyFailures.threw("applying an entry failed: " + cause);
         };
     follow(disk.term, null);
     role = Role.STOPPED;

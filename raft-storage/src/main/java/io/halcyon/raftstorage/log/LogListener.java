@@ -49,6 +49,6 @@ public interface LogListener {
   ///
   /// @param failure `Corrupted` if stored data is damaged: replace it from the other replicas;
   ///   `Unavailable` if the disk refused, or the log ended by itself: the same files can be opened
-  ///   again; `Internal` if it met a bug
+  ///   again; `Internal` if it met a bug; see also {@link ApplyFailures}
   void failed(Failure failure);
 }

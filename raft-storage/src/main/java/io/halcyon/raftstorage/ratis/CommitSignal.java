@@ -24,8 +24,8 @@ final class CommitSignal extends AwaitForSignal {
 
   /// Takes over in a division that runs. Its thread comes here when its present wait has ended.
   static void takeOver(RaftServer.Division division) {
-    Object updater = Internals.call(Internals.get(division, "state"), "getStateMachineUpdater");
-    Internals.set(updater, "awaitForSignal", new CommitSignal(division.getMemberId()));
+    Internals.set(
+        ApplyThread.updater(division), "awaitForSignal", new CommitSignal(division.getMemberId()));
   }
 
   @Override

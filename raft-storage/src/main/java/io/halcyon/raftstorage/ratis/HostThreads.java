@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.runtime.Machine;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,6 +53,10 @@ final class HostThreads implements AutoCloseable {
 
   void everySecond(Runnable check) {
     var _ = watch.scheduleWithFixedDelay(() -> logged(check), 1, 1, TimeUnit.SECONDS);
+  }
+
+  void after(Duration delay, Runnable check) {
+    var _ = watch.schedule(() -> logged(check), delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// A check that throws must not end all later ones.

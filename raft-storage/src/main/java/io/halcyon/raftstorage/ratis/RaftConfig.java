@@ -26,6 +26,8 @@ import java.time.Duration;
 ///   of the store if the disk has as much free
 /// @param idlePurgeAfter a log that has grown by less than 128 KiB for this long is purged of the
 ///   entries that all replicas have; an absent replica is waited for 20 times as long; 0 for never
+/// @param applyTimeout a replica that applies no committed entry for this long is stopped and
+///   opened again; if it stalls at the same entry again, it is rebuilt from the others
 public record RaftConfig(
     Duration electionTimeoutMin,
     Duration electionTimeoutMax,
@@ -41,7 +43,8 @@ public record RaftConfig(
     long flushEntries,
     long retainedEntries,
     long logBytesMax,
-    Duration idlePurgeAfter) {
+    Duration idlePurgeAfter,
+    Duration applyTimeout) {
   private static final int MIB = 1024 * 1024;
 
   public static final RaftConfig DEFAULT =
@@ -77,6 +80,7 @@ public record RaftConfig(
     atLeast("retained-entries", retainedEntries, 0);
     atLeast("log-bytes-max", logBytesMax, 2 * segmentBytes);
     atLeast("idle-purge-after", idlePurgeAfter.toMillis(), 0);
+    atLeast("apply-timeout", applyTimeout.toMillis(), 2_000);
   }
 
   /// Creates settings with the default `idlePurgeAfter`.
@@ -110,6 +114,42 @@ public record RaftConfig(
         flushEntries,
         retainedEntries,
         logBytesMax,
+        Duration.ofSeconds(30));
+  }
+
+  /// Creates settings with the default `applyTimeout`.
+  public RaftConfig(
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      Duration stepDownWait,
+      Duration requestTimeout,
+      Duration pauseMax,
+      int entryBytesMax,
+      int pendingEntriesMax,
+      long pendingBytesMax,
+      long segmentBytes,
+      int cachedSegments,
+      long cacheBytes,
+      long flushEntries,
+      long retainedEntries,
+      long logBytesMax,
+      Duration idlePurgeAfter) {
+    this(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        stepDownWait,
+        requestTimeout,
+        pauseMax,
+        entryBytesMax,
+        pendingEntriesMax,
+        pendingBytesMax,
+        segmentBytes,
+        cachedSegments,
+        cacheBytes,
+        flushEntries,
+        retainedEntries,
+        logBytesMax,
+        idlePurgeAfter,
         Duration.ofSeconds(30));
   }
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +58,9 @@ public final class RatisHost implements AutoCloseable {
   /// The directory that has one for the log of each group.
   static final String GROUPS = "groups";
 
+  /// A stalled replica gets this many times `node.raft.apply-timeout` to close.
+  private static final int STALLED_CLOSE_FACTOR = 4;
+
   private static final Logger logger = LoggerFactory.getLogger(RatisHost.class);
 
   private final RaftConfig config;
@@ -71,6 +75,7 @@ public final class RatisHost implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private final ConcurrentHashMap<RaftGroupId, StateMachine> opening = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<ShardId, RatisLog> logs = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<ShardId, ApplyWatchdog> watchdogs = new ConcurrentHashMap<>();
 
   /// Who and where this server is.
   ///
@@ -167,7 +172,9 @@ public final class RatisHost implements AutoCloseable {
       var tasks =
           new ReplicaTasks(
               config, threads, setup.checkpoints(), () -> setup.transport().fetched(group));
-      var machine = new ShardStateMachine(shard, home, events, tasks);
+      ApplyWatchdog watchdog =
+          watchdogs.computeIfAbsent(shard, _ -> new ApplyWatchdog(shard, config.applyTimeout()));
+      var machine = new ShardStateMachine(shard, home, events, tasks, watchdog);
       LogMetricRegistries.tellSyncs(member(group), events::synced);
       return add(shard, group, members, machine);
     } catch (RuntimeException | Error e) {
@@ -362,6 +369,7 @@ public final class RatisHost implements AutoCloseable {
   /// @param deleteData whether log and store are deleted; otherwise the log is kept under `removed`
   public void remove(ShardId shard, boolean deleteData) {
     RatisLog log = logs.remove(shard);
+    watchdogs.remove(shard);
     RaftGroupId group = names.group(shard);
     if (log != null) {
       log.machine().closing();
@@ -434,10 +442,29 @@ public final class RatisHost implements AutoCloseable {
               "the Raft server has closed itself; it does after a pause of the process of more than node.raft.pause-max, "
                   + DurationText.format(config.pauseMax())));
     }
-    for (RatisLog log : logs.values()) {
+    logs.forEach((shard, log) -> {
       log.machine().watch();
+      if (log.machine().stopIfStalled()) {
+        dieUnlessClosed(shard, log.machine().home());
+      }
       log.machine().trim(log::appendNoOp);
-    }
+    });
+  }
+
+  /// An apply thread that never returns keeps its store open, so only a new process can open or
+  /// replace the replica.
+  private void dieUnlessClosed(ShardId shard, StoreHome home) {
+    Duration limit = config.applyTimeout().multipliedBy(STALLED_CLOSE_FACTOR);
+    threads.after(
+        limit,
+        () -> {
+          if (!home.closed() && !closing) {
+            died.complete(
+                new Failure.Internal(
+                    "the replica of %s has not finished applying an entry %s after it was stopped"
+                        .formatted(shard, DurationText.format(limit))));
+          }
+        });
   }
 
   /// Fails the replica whose thread has died, so that it is opened again: Ratis would go on without

@@ -9,6 +9,7 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
+import io.halcyon.raftstorage.log.ApplyFailures;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.rpc.Candidacy;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -62,6 +64,7 @@ final class ShardStateMachine extends BaseStateMachine
   private final StoreHome home;
   private final LogEvents events;
   private final ReplicaTasks tasks;
+  private final ApplyWatchdog watchdog;
   private final AtomicBoolean failed = new AtomicBoolean();
   private final AtomicBoolean checkingLog = new AtomicBoolean();
   private volatile boolean closing;
@@ -82,11 +85,14 @@ final class ShardStateMachine extends BaseStateMachine
   /// Term of the last configuration entry applied; used on the apply thread only.
   private long configurationTerm;
 
-  ShardStateMachine(ShardId shard, StoreHome home, LogEvents events, ReplicaTasks tasks) {
+  ShardStateMachine(
+      ShardId shard, StoreHome home, LogEvents events, ReplicaTasks tasks, ApplyWatchdog watchdog) {
     this.shard = shard;
     this.home = home;
     this.events = events;
     this.tasks = tasks;
+    this.watchdog = watchdog;
+    watchdog.reset();
     adopt(home.store());
   }
 
@@ -287,7 +293,7 @@ final class ShardStateMachine extends BaseStateMachine
           case IOException e -> new Failure.Unavailable(during + " failed: " + e);
           case MalformedEntryException e ->
               new Failure.Corrupted(shard, during + ": " + e.getMessage());
-          default -> new Failure.Internal(during + " failed: " + cause);
+          default -> ApplyFailures.threw(during + " failed: " + cause);
         };
     log.atWarn().addKeyValue("shard", shard).setCause(cause).log("{} failed", during);
     broken = failure;
@@ -335,6 +341,26 @@ final class ShardStateMachine extends BaseStateMachine
     if (damage != null) {
       failAndClose(damage);
     }
+  }
+
+  /// Stops this replica if it has applied nothing for too long; called once a second.
+  ///
+  /// @return whether this call has stopped it
+  boolean stopIfStalled() {
+    RaftServer.Division own = division();
+    if (own == null || closing || failed.get() || home.receiving()) {
+      watchdog.reset();
+      return false;
+    }
+    Optional<Failure> stall =
+        watchdog.check(appliedIndex(), own.getRaftLog().getLastCommittedIndex());
+    if (stall.isPresent()) {
+      fail(stall.get());
+      ApplyThread.stop(own);
+      // Closing waits for the current entry, which must not delay other replicas' flushes.
+      tasks.background().execute(own::close);
+    }
+    return stall.isPresent();
   }
 
   /// Reads tables and log files whole, and stops this replica on damage or a read error.
@@ -400,7 +426,7 @@ final class ShardStateMachine extends BaseStateMachine
 
   @Override
   public boolean mayStand() {
-    return home.durable().term() != 0 || !events.inheritsData();
+    return (home.durable().term() != 0 || !events.inheritsData()) && !watchdog.suspects();
   }
 
   @Override
@@ -508,6 +534,10 @@ final class ShardStateMachine extends BaseStateMachine
   void closing() {
     closing = true;
     events.close();
+    RaftServer.Division own = division;
+    if (own != null && watchdog.suspects()) {
+      ApplyThread.stop(own);
+    }
   }
 
   @Override

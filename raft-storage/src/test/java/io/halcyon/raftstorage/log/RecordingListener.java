@@ -23,6 +23,7 @@ public final class RecordingListener implements LogListener {
   public volatile boolean inheritsData;
   public volatile @Nullable NodeId leader;
   public volatile @Nullable String poison;
+  public volatile Runnable beforeEach = () -> {};
   public volatile Runnable beforePoison = () -> {};
 
   @Override
@@ -34,6 +35,7 @@ public final class RecordingListener implements LogListener {
   public void applied(long term, long index, EntryReader entry) {
     entry.next();
     String key = new String(entry.key(), StandardCharsets.UTF_8);
+    beforeEach.run();
     if (key.equals(poison)) {
       beforePoison.run();
       throw new IllegalStateException("poisoned by " + key);

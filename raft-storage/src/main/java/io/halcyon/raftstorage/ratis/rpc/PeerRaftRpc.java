@@ -222,7 +222,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
     if (server.getDivision(group).getStateMachine() instanceof Candidacy own && !own.mayStand()) {
-      throw new IOException("the replica is waiting for its first snapshot");
+      throw new IOException("the replica waits for its first snapshot, or does not apply its log");
     }
     RequestVoteReplyProto reply =
         call(RaftCall.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());

@@ -187,7 +187,10 @@ final class RaftInbound {
         return;
       }
       Confirmations replica = lane.replica(division);
-      if (replica.started()) {
+      if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
+        // Ratis would log an error for each heartbeat, and a stalled replica closes slowly.
+        answer.fail("the replica is closing");
+      } else if (replica.started()) {
         task.accept(replica);
       } else {
         answer.fail("the replica is still reading its log");

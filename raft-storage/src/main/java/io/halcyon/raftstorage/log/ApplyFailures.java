@@ -1,0 +1,38 @@
+package io.halcyon.raftstorage.log;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.ShardId;
+
+/// The failures of a replica that does not apply a committed entry although its disk reports no
+/// error.
+public final class ApplyFailures {
+  private static final String STALL = "the replica does not apply its log: ";
+  private static final String EXCEPTION = "the replica cannot apply its log: ";
+
+  private ApplyFailures() {}
+
+  /// The first stall at an entry. Opening the replica again may end it.
+  public static Failure stalled(String detail) {
+    return new Failure.Unavailable(STALL + detail);
+  }
+
+  /// Another stall at the same entry. The replica has to be rebuilt.
+  public static Failure stalledAgain(ShardId shard, String detail) {
+    return new Failure.Corrupted(shard, STALL + detail);
+  }
+
+  /// Applying has thrown an unexpected exception. The replica has to be rebuilt.
+  public static Failure threw(String detail) {
+    return new Failure.Internal(EXCEPTION + detail);
+  }
+
+  /// Returns whether a failure is {@link #stalledAgain}. Such a replica has lost no vote or entry.
+  public static boolean isRepeatedStall(Failure failure) {
+    return failure instanceof Failure.Corrupted damage && damage.detail().startsWith(STALL);
+  }
+
+  /// Returns whether a failure is {@link #threw}.
+  public static boolean isException(Failure failure) {
+    return failure instanceof Failure.Internal bug && bug.detail().startsWith(EXCEPTION);
+  }
+}

@@ -1,0 +1,108 @@
+package io.halcyon.raftstorage.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.raftstorage.log.LogStatus.Role;
+import io.halcyon.raftstorage.log.RecordingListener;
+import io.halcyon.raftstorage.log.TestEntries;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A replica that stops applying its log says so, does not lead, and can be closed.
+class StalledApplyIT {
+  private static final List<NodeId> VOTERS = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+
+  @TempDir static Path directory;
+  private static RatisNodes nodes;
+
+  private RatisCluster cluster;
+
+  @BeforeAll
+  static void startNodes() {
+    var flags = List.of("--apply-timeout=2s");
+    nodes =
+        new RatisNodes(
+            directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(flags).load().value());
+  }
+
+  @AfterAll
+  static void stopNodes() {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void startShard() {
+    cluster = new RatisCluster(nodes);
+    VOTERS.forEach(node -> cluster.start(node, VOTERS));
+  }
+
+  @Test
+  void aLeaderThatWaitsForAMissingEntryStopsAndCanBeOpenedAgain() {
+    NodeId stalled = cluster.leader();
+    RaftServer.Division division =
+        Objects.requireNonNull(nodes.host(stalled).division(cluster.shard()));
+    propose(stalled, "k");
+    cluster.await("the entry", () -> cluster.listener(stalled).keys().contains("k"));
+    cluster.await(
+        "an idle apply thread",
+        () -> applyThread(division).getState() == Thread.State.TIMED_WAITING);
+    // The apply thread now wants an entry before the log's first.
+    ((RaftLogIndex) Internals.get(ApplyThread.updater(division), "appliedIndex"))
+        .setUnconditionally(-2, _ -> {});
+    propose(stalled, "later");
+
+    awaitReplacement(stalled);
+    cluster.stop(stalled);
+    cluster.start(stalled, VOTERS);
+
+    cluster.await("the replay", () -> cluster.listener(stalled).keys().contains("later"));
+  }
+
+  @Test
+  void anApplyThreadThatNeverReturnsEndsTheLeadershipAndThenTheServer() {
+    NodeId stalled = cluster.leader();
+    var released = new CompletableFuture<Void>();
+    cluster.listener(stalled).beforeEach = released::join;
+    try {
+      propose(stalled, "k");
+
+      awaitReplacement(stalled);
+
+      CompletableFuture<Failure> death = nodes.host(stalled).whenDead();
+      cluster.await("the server's end", death::isDone);
+      assertThat(death.join().message()).contains(cluster.shard().toString(), "applying");
+    } finally {
+      released.complete(null);
+    }
+  }
+
+  private static Thread applyThread(RaftServer.Division division) {
+    return (Thread) Internals.get(ApplyThread.updater(division), "updater");
+  }
+
+  private void propose(NodeId leader, String key) {
+    var _ =
+        cluster.log(leader).propose(TestEntries.put(cluster.listener(leader).ledTerm, key, "v"));
+  }
+
+  private void awaitReplacement(NodeId stalled) {
+    RecordingListener listener = cluster.listener(stalled);
+    cluster.await("the report", () -> !listener.failures.isEmpty());
+    assertThat(listener.failures).singleElement().isInstanceOf(Failure.Unavailable.class);
+    assertThat(listener.failures.getFirst().message()).contains("does not apply its log");
+    cluster.await("the stop", () -> cluster.log(stalled).status().role() == Role.STOPPED);
+    assertThat(cluster.leader()).isNotEqualTo(stalled);
+  }
+}
