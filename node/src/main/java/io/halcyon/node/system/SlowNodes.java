@@ -28,16 +28,33 @@ final class SlowNodes {
 
   private static final long FRESH_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /// An idle node syncs no log, and its last measurement must not mark it for ever.
+  private static final long MEASUREMENT_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final long afterNanos;
   private final Map<Long, Course> courses = new HashMap<>();
 
   /// What a node has told, and since when it has been slow, or well.
   private static final class Course {
-    long syncMicros;
-    long peerMicros;
+    final Measurement sync = new Measurement();
+    final Measurement peer = new Measurement();
     long heardNanos;
     long sinceNanos;
     @Nullable String slowness;
+  }
+
+  /// A node's latest measurement of a duration; 0 if it has no recent one.
+  private static final class Measurement {
+    long micros;
+    long takenNanos;
+
+    /// @param toldMicros 0 if the node has measured nothing since its last report
+    void update(long toldMicros, long nowNanos) {
+      if (toldMicros != 0 || nowNanos - takenNanos > MEASUREMENT_NANOS) {
+        micros = toldMicros;
+        takenNanos = nowNanos;
+      }
+    }
   }
 
   /// @param after how long a node must have been slow; zero never looks
@@ -59,16 +76,13 @@ final class SlowNodes {
               first.sinceNanos = nowNanos;
               return first;
             });
-    course.syncMicros = by.getLogSyncMicros() == 0 ? course.syncMicros : by.getLogSyncMicros();
-    course.peerMicros = by.getPeerMicros() == 0 ? course.peerMicros : by.getPeerMicros();
+    course.sync.update(by.getLogSyncMicros(), nowNanos);
+    course.peer.update(by.getPeerMicros(), nowNanos);
     course.heardNanos = nowNanos;
   }
 
   /// Returns the state with slow nodes marked, and recovered ones not; the same if nothing changes.
   synchronized ClusterState judged(ClusterState state, long nowNanos) {
-    if (afterNanos == 0) {
-      return state;
-    }
     List<NodeRecord> active =
         state.getNodesList().stream()
             .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
@@ -83,7 +97,10 @@ final class SlowNodes {
           || stale(course, nowNanos)) {
         continue;
       }
-      observe(course, others(active, node, nowNanos), nowNanos);
+      // While the detection is off, a mark from before is cleared like that of a recovered node.
+      if (afterNanos > 0) {
+        observe(course, others(active, node, nowNanos), nowNanos);
+      }
       long lasts = nowNanos - course.sinceNanos;
       String slowness = course.slowness;
       if (slowness != null
@@ -113,10 +130,10 @@ final class SlowNodes {
   }
 
   private static void observe(Course course, List<Course> others, long nowNanos) {
-    String disk = slowness("forcing its log to disk takes", course, others, c -> c.syncMicros);
+    String disk = slowness("forcing its log to disk takes", course, others, c -> c.sync.micros);
     String slowness =
         disk == null
-            ? slowness("a message and its answer take", course, others, c -> c.peerMicros)
+            ? slowness("a message and its answer take", course, others, c -> c.peer.micros)
             : disk;
     if ((slowness == null) != (course.slowness == null)) {
       course.sinceNanos = nowNanos;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SlowNodesTest {
   private static final long STEP = Duration.ofMillis(500).toNanos();
 
-  private final SlowNodes nodes = new SlowNodes(Duration.ofMillis(2_500));
+  private SlowNodes nodes = new SlowNodes(Duration.ofMillis(2_500));
   private ClusterState state = ClusterState.getDefaultInstance();
   private long now = Long.MIN_VALUE / 2;
 
@@ -82,5 +82,25 @@ class SlowNodesTest {
     pass(Duration.ofSeconds(10), List.of(400, 50_000, 600), WELL);
     pass(Duration.ofSeconds(10), List.of(400, 50_000, 600), List.of(600, 700, 90_000));
     assertThat(slow()).containsExactly(2L);
+  }
+
+  @Test
+  void aMarkDoesNotOutlastItsMeasurementInAnIdleCluster() {
+    pass(Duration.ofSeconds(5), List.of(400, 50_000, 600), WELL);
+    pass(Duration.ofSeconds(55), List.of(0, 0, 0), WELL);
+    assertThat(slow()).containsExactly(2L);
+
+    pass(Duration.ofSeconds(10), List.of(0, 0, 0), WELL);
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void aMarkEndsAfterTheDetectionIsTurnedOff() {
+    pass(Duration.ofSeconds(5), List.of(400, 50_000, 600), WELL);
+    nodes = new SlowNodes(Duration.ZERO);
+
+    pass(Duration.ofSeconds(31), List.of(400, 50_000, 600), WELL);
+
+    assertThat(slow()).isEmpty();
   }
 }
