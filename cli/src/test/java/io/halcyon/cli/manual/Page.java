@@ -79,6 +79,20 @@ record Page(String name, List<String> prose, List<Block> blocks) {
     return blocks.stream().filter(block -> List.of(infos).contains(block.info())).toList();
   }
 
+  /// Returns the code blocks between a heading and the next one, of any level.
+  List<Block> blocksUnder(String heading) {
+    List<Block> found = new ArrayList<>();
+    for (Block block : blocks) {
+      prose.subList(0, block.start()).reversed().stream()
+          .map(HEADING::matcher)
+          .filter(Matcher::matches)
+          .findFirst()
+          .filter(nearest -> nearest.group(1).equals(heading))
+          .ifPresent(_ -> found.add(block));
+    }
+    return found;
+  }
+
   /// Returns the `text` block that follows a block with no prose in between.
   Optional<Block> outputOf(Block block) {
     return blocks.stream()
