@@ -1,14 +1,26 @@
 package io.halcyon.cli.admin;
 
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.router.admin.Checkup;
+import io.halcyon.client.SqlColumn;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlOptions;
+import io.halcyon.client.SqlRow;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.router.admin.Finding;
-import java.util.ArrayList;
+import io.halcyon.router.health.Audience;
+import io.halcyon.router.health.HealthChecks;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +30,8 @@ import picocli.CommandLine.Mixin;
     name = "doctor",
     header = "Checks the cluster's health and suggests a fix for each problem.",
     description = {
-      "Exit code 0 if nothing is urgent, 1 if a problem is critical or one more failure"
-          + " could cause an outage or data loss."
+      "Exit code 0 if nothing is urgent, 1 if a problem is critical, one more failure"
+          + " could cause an outage or data loss, or a session has waited 30 s for a row or table lock."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -27,6 +39,8 @@ import picocli.CommandLine.Mixin;
       "  halcyon doctor -o json | jq -r 'select(.severity == \"critical\").where'"
     })
 public final class DoctorCommand implements Callable<Integer> {
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
+
   @Mixin private final AdminOptions options = new AdminOptions();
   private final Terminal terminal;
 
@@ -36,17 +50,20 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<Finding> findings;
+    GetClusterResponse cluster;
     try (var admin = options.connect()) {
-      findings = new ArrayList<>(Checkup.of(admin.clusterWithRouters()));
+      cluster = admin.clusterWithRouters();
     }
-    // SQL would wait for a shard that has no leader.
-    if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
-      try (var client = options.connectAsClient()) {
-        findings.addAll(BlockedSessions.of(client));
-        findings.addAll(IndexFindings.of(client));
-      }
+    if (cluster.getNowMillis() == 0) {
+      // The router is of an earlier release.
+      cluster = cluster.toBuilder().setNowMillis(SystemClock.INSTANCE.millis()).build();
     }
+    List<Finding> findings =
+        HealthChecks.run(
+                cluster, Audience.OPERATOR, check -> check.run(this::query, Audience.OPERATOR))
+            .stream()
+            .map(DoctorCommand::printable)
+            .toList();
     if (options.format() == OutputFormat.JSON) {
       findings.forEach(finding -> terminal.data().println(Printer.json(row(finding))));
     } else {
@@ -54,6 +71,40 @@ public final class DoctorCommand implements Callable<Integer> {
     }
     terminal.flush();
     return findings.stream().anyMatch(each -> each.severity() != Finding.Severity.NOTICE) ? 1 : 0;
+  }
+
+  private List<Map<String, String>> query(String sql) {
+    try (var client = options.connectAsClient()) {
+      return client
+          .sql()
+          .with(SqlOptions.DEFAULT.withStatementTimeout(QUERY_TIMEOUT))
+          .query(sql)
+          .stream()
+          .map(DoctorCommand::texts)
+          .toList();
+    } catch (SqlException e) {
+      throw new HalcyonException(new Failure.Unavailable(String.valueOf(e.getMessage())), e);
+    }
+  }
+
+  private static Map<String, String> texts(SqlRow row) {
+    Map<String, String> texts = new HashMap<>();
+    for (SqlColumn column : row.columns()) {
+      String text = row.getString(column.name());
+      if (text != null) {
+        texts.put(column.name(), text);
+      }
+    }
+    return texts;
+  }
+
+  /// Findings quote statements and names that users have chosen.
+  private static Finding printable(Finding finding) {
+    return new Finding(
+        finding.severity(),
+        ControlCharacters.oneLine(finding.where()),
+        ControlCharacters.oneLine(finding.what()),
+        ControlCharacters.oneLine(finding.advice()));
   }
 
   private static Row row(Finding finding) {

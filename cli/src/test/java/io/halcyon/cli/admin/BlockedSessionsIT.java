@@ -6,10 +6,16 @@ import io.halcyon.cli.Run;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +35,22 @@ class BlockedSessionsIT {
       }
       assertThat(System.nanoTime() - end).as(run.toString()).isNegative();
       assertThat(run.code()).as(run.toString()).isNotEqualTo(2);
+      LockSupport.parkNanos(200_000_000);
+    }
+  }
+
+  /// Returns the console's overview once a pattern is found in it.
+  private static String awaitConsole(EmbeddedCluster cluster, String pattern) throws IOException {
+    long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    URL overview = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json").toURL();
+    while (true) {
+      try (InputStream in = overview.openStream()) {
+        String json = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        if (Pattern.compile(pattern).matcher(json).find()) {
+          return json;
+        }
+        assertThat(System.nanoTime() - end).as(json).isNegative();
+      }
       LockSupport.parkNanos(200_000_000);
     }
   }
@@ -63,12 +85,16 @@ class BlockedSessionsIT {
               "idle in transaction",
               "pg_terminate_backend(" + pids.get(0) + ")")
           .doesNotContain("pg_terminate_backend(" + pids.get(1));
+      assertThat(awaitConsole(cluster, "blocks 2 sessions"))
+          .contains("pg_terminate_backend(" + pids.get(0) + ")")
+          .doesNotContain("accounts");
       assertThat(await(cluster, "admin txn list --blocked", "accounts")).contains("accounts(id=7)");
 
       head.update("commit");
       update.get();
       middle.query("select pg_advisory_unlock_all()");
       lock.get();
+      var _ = awaitConsole(cluster, "\"findings\":\\[(?!.*(blocks|not checked))");
     }
   }
 }

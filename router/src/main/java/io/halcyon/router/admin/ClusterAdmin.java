@@ -115,7 +115,7 @@ public final class ClusterAdmin {
         .forEach(report ->
             response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
-    return response.build();
+    return response.setNowMillis(clock.millis()).build();
   }
 
   /// Returns the same as [#cluster], and the routers.

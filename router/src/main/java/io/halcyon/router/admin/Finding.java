@@ -10,7 +10,7 @@ public record Finding(Severity severity, String where, String what, String advic
   public enum Severity {
     /// Something cannot be used.
     CRITICAL,
-    /// One more failure may do harm.
+    /// One more failure may do harm, or clients are held up.
     WARNING,
     /// Good to know; perhaps wanted so.
     NOTICE

@@ -13,7 +13,6 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.VnodeLoad;
 import io.halcyon.router.activity.Recent;
-import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
@@ -48,9 +47,9 @@ final class ClusterJson {
     this.json = json;
   }
 
-  static String of(GetClusterResponse cluster, Recent<String> events) {
+  static String of(GetClusterResponse cluster, List<Finding> findings, Recent<String> events) {
     return Json.object(json -> {
-      new ClusterJson(cluster, json).write(Checkup.of(cluster));
+      new ClusterJson(cluster, json).write(findings);
       Json.dated(json, "events", events, what -> json.writeStringField("what", what));
       decisions(cluster, json);
       releases(cluster, json);

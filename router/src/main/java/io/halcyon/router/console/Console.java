@@ -4,12 +4,17 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.UndoRingChange;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Area;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.admin.Finding;
+import io.halcyon.router.health.Audience;
+import io.halcyon.router.health.HealthChecks;
+import io.halcyon.router.health.SqlCheck;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
 import io.halcyon.sql.error.SqlError;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +49,7 @@ public final class Console {
   private final PhysicalClock clock;
   private final Map<String, Supplier<HttpPage>> overview;
   private final Map<String, Supplier<HttpPage>> privileged;
+  private final Map<SqlCheck, RecentFindings> sqlFindings = new ConcurrentHashMap<>();
   private String tablesDatabase = ""; // guarded by this
   private @Nullable CachedPage tables; // guarded by this
 
@@ -60,9 +67,7 @@ public final class Console {
         Map.of(
             "/cluster.json",
             new CachedPage(
-                clock,
-                SHORT_LIFETIME,
-                () -> ClusterJson.of(admin.clusterWithRouters(), events.events())),
+                clock, SHORT_LIFETIME, () -> clusterJson(admin.clusterWithRouters(), events)),
             "/history.json",
             new CachedPage(clock, LONG_LIFETIME, () -> cluster.historyJson(clock.millis())));
     this.privileged =
@@ -78,6 +83,18 @@ public final class Console {
                     SHORT_LIFETIME,
                     () -> HotKeysJson.of(admin.cluster(), activity.keys()::of)),
             "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
+  }
+
+  private String clusterJson(GetClusterResponse cluster, ClusterEvents events) {
+    List<Finding> findings =
+        HealthChecks.run(
+            cluster,
+            Audience.PUBLIC,
+            check ->
+                sqlFindings
+                    .computeIfAbsent(check, _ -> new RecentFindings(check, sql::check, clock))
+                    .get());
+    return ClusterJson.of(cluster, findings, events.events());
   }
 
   /// Adds the pages that are for anybody.

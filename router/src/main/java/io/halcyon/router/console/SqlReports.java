@@ -1,6 +1,8 @@
 package io.halcyon.router.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.activity.Redaction;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SystemQueries;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The documents about SQL: the first `rows` of a `total`, and `warnings`. They come from the same
 /// views that an operator queries, so the two agree. Thread-safe; blocks.
@@ -79,6 +82,19 @@ public final class SqlReports {
 
   String jobs() {
     return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, JOBS)));
+  }
+
+  /// Runs a query of a health check; see `SqlCheck.Queries`.
+  List<Map<String, String>> check(String sql) {
+    try {
+      return queries.run(DatabaseDescriptor.FIRST, sql).rows().stream()
+          .map(row ->
+              row.entrySet().stream()
+                  .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().toString())))
+          .toList();
+    } catch (SqlError e) {
+      throw new HalcyonException(new Failure.Unavailable(e.message()), e);
+    }
   }
 
   /// Also lists all `databases`, and names the `database` that is shown.

@@ -1,14 +1,6 @@
-package io.halcyon.cli.admin;
+package io.halcyon.router.health;
 
-import io.halcyon.cli.output.ControlCharacters;
-import io.halcyon.client.HalcyonClient;
-import io.halcyon.client.SqlClient;
-import io.halcyon.client.SqlException;
-import io.halcyon.client.SqlOptions;
-import io.halcyon.client.SqlRow;
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.admin.Finding;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,83 +19,83 @@ final class BlockedSessions {
   /// Shorter waits are ordinary contention.
   private static final double SECONDS_MIN = 1;
 
+  /// Clients time out after about this long.
+  private static final double SECONDS_URGENT = 30;
+
   private static final int NAMED_MAX = 10;
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String QUERY =
       """
-      SELECT pid, usename, state, router, query, locked_object,
+      SELECT pid, usename, state, router, query, locked_object, locktype,
         array_to_string(pg_blocking_pids(pid), ',') AS blockers,
         coalesce(extract(epoch FROM now() - xact_start), 0)::float8 AS age,
         coalesce(extract(epoch FROM now() - waitstart), 0)::float8 AS waited
       FROM pg_catalog.pg_stat_activity LEFT JOIN (
-        SELECT pid, min(locked_object) AS locked_object, min(waitstart) AS waitstart
+        SELECT pid, min(locked_object) AS locked_object, min(locktype) AS locktype,
+          min(waitstart) AS waitstart
         FROM pg_catalog.pg_locks WHERE NOT granted GROUP BY pid) waits USING (pid)
       """;
 
   /// @param activity who it is and what it does
   /// @param object what it waits for
+  /// @param advisory whether that is an advisory lock
   private record Session(
-      int pid, String activity, List<Integer> blockers, String object, double waitedSeconds) {}
+      int pid,
+      String activity,
+      List<Integer> blockers,
+      String object,
+      boolean advisory,
+      double waitedSeconds) {}
 
   private BlockedSessions() {}
 
-  /// A failure becomes a finding, so that it does not hide the others.
-  static List<Finding> of(HalcyonClient client) {
-    try {
-      return find(client.sql().with(SqlOptions.DEFAULT.withStatementTimeout(TIMEOUT)));
-    } catch (HalcyonException | SqlException e) {
-      return List.of(
-          notice(
-              "locks", "not checked: " + e.getMessage(), "see halcyon admin txn list --blocked"));
-    }
-  }
-
-  private static List<Finding> find(SqlClient sql) {
+  static List<Finding> of(SqlCheck.Queries queries, Audience audience) {
     List<Finding> findings = new ArrayList<>();
     List<Session> sessions = new ArrayList<>();
-    for (SqlRow row : sql.query(QUERY)) {
-      if (row.isNull("pid")) {
+    for (Map<String, String> row : queries.run(QUERY)) {
+      if (row.containsKey("pid")) {
+        sessions.add(session(row));
+      } else {
         findings.add(
-            notice(
-                String.valueOf(row.getString("router")),
+            new Finding(
+                Finding.Severity.NOTICE,
+                String.valueOf(row.get("router")),
                 "does not answer, so blocked sessions may be missing",
                 "check that its process runs and can be reached"));
-      } else {
-        sessions.add(session(row));
       }
     }
-    findings.addAll(chains(sessions));
+    findings.addAll(chains(sessions, audience));
     return findings;
   }
 
-  private static Session session(SqlRow row) {
-    double age = row.getDouble("age");
+  private static Session session(Map<String, String> row) {
+    double age = Double.parseDouble(row.getOrDefault("age", "0"));
     String activity =
         String.format(
             Locale.ROOT,
             "%s%s, user %s, router %s, last statement: %.200s",
-            row.getString("state"),
+            row.get("state"),
             age > 0 ? " (transaction open for " + Math.round(age) + " s)" : "",
-            row.getString("usename"),
-            row.getString("router"),
-            row.getString("query"));
+            row.get("usename"),
+            row.get("router"),
+            row.get("query"));
     List<Integer> blockers =
-        Arrays.stream(Objects.requireNonNullElse(row.getString("blockers"), "").split(",", -1))
+        Arrays.stream(row.getOrDefault("blockers", "").split(",", -1))
             .filter(pid -> !pid.isEmpty())
             .map(Integer::valueOf)
             .toList();
     return new Session(
-        row.getInt("pid"),
+        Integer.parseInt(row.getOrDefault("pid", "0")),
         activity,
         blockers,
-        Objects.requireNonNullElse(row.getString("locked_object"), "a lock"),
-        row.getDouble("waited"));
+        row.getOrDefault("locked_object", "a lock"),
+        "advisory".equals(row.get("locktype")),
+        Double.parseDouble(row.getOrDefault("waited", "0")));
   }
 
   /// Returns a finding for each session that blocks others and is not blocked. A cycle has no such
   /// head, and deadlock detection ends it.
-  private static List<Finding> chains(List<Session> sessions) {
+  private static List<Finding> chains(List<Session> sessions, Audience audience) {
     Map<Integer, Session> byPid = new HashMap<>();
     Map<Integer, List<Session>> waiters = new TreeMap<>();
     for (Session session : sessions) {
@@ -119,7 +110,7 @@ final class BlockedSessions {
       List<Session> chain =
           head == null || head.blockers().isEmpty() ? behind(pid, waiters) : List.of();
       if (chain.stream().anyMatch(each -> each.waitedSeconds() >= SECONDS_MIN)) {
-        findings.add(finding(head, chain));
+        findings.add(finding(head, chain, audience));
       }
     }
     return findings;
@@ -139,7 +130,8 @@ final class BlockedSessions {
     return List.copyOf(found.values());
   }
 
-  private static Finding finding(@Nullable Session head, List<Session> chain) {
+  private static Finding finding(@Nullable Session head, List<Session> chain, Audience audience) {
+    boolean detailed = audience == Audience.OPERATOR;
     String blocks =
         "blocks "
             + chain.size()
@@ -151,25 +143,24 @@ final class BlockedSessions {
                         + " has waited "
                         + Math.round(each.waitedSeconds())
                         + " s for "
-                        + each.object())
+                        + (detailed ? each.object() : "a lock"))
                 .collect(Collectors.joining(", "))
             + (chain.size() > NAMED_MAX ? ", ..." : "");
+    // Applications wait for an advisory lock on purpose, as a standby does for its leader's.
+    Finding.Severity severity =
+        chain.stream().anyMatch(each -> !each.advisory() && each.waitedSeconds() >= SECONDS_URGENT)
+            ? Finding.Severity.WARNING
+            : Finding.Severity.NOTICE;
     return head == null
-        ? notice(
+        ? new Finding(
+            severity,
             "a job or a session of a silent router",
             blocks,
             "see halcyon admin txn list --blocked; a dead router's locks expire within 30 s")
-        : notice(
+        : new Finding(
+            severity,
             "session " + head.pid(),
-            blocks + "; it is " + head.activity(),
+            detailed ? blocks + "; it is " + head.activity() : blocks,
             "have its client finish, or end it: SELECT pg_terminate_backend(" + head.pid() + ")");
-  }
-
-  private static Finding notice(String where, String what, String advice) {
-    return new Finding(
-        Finding.Severity.NOTICE,
-        ControlCharacters.oneLine(where),
-        ControlCharacters.oneLine(what),
-        advice);
   }
 }

@@ -1,0 +1,32 @@
+package io.halcyon.router.health;
+
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.router.admin.Checkup;
+import io.halcyon.router.admin.Finding;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/// All health checks of a cluster. Stateless.
+public final class HealthChecks {
+  private HealthChecks() {}
+
+  /// Returns the findings, the most urgent first; none if all is well.
+  ///
+  /// @param sql runs a check that needs SQL, for the same audience
+  public static List<Finding> run(
+      GetClusterResponse cluster, Audience audience, Function<SqlCheck, List<Finding>> sql) {
+    List<Finding> findings = new ArrayList<>(Checkup.of(cluster));
+    findings.addAll(
+        BackupFindings.of(cluster.getState().getHistory(), cluster.getNowMillis(), audience));
+    // SQL would wait for a shard that has no leader.
+    if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
+      for (SqlCheck check : SqlCheck.values()) {
+        findings.addAll(sql.apply(check));
+      }
+    }
+    findings.sort(Comparator.comparing(Finding::severity));
+    return List.copyOf(findings);
+  }
+}
