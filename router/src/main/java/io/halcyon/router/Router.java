@@ -269,7 +269,14 @@ public final class Router implements AutoCloseable {
         new SharedSettings(view, operators, others, statements, clock, this::shownAddress);
     Activity activity = new Activity(statements, transactions.conflicts(), keyNames);
     LocalReports reports = new LocalReports(this::name, startSampler(metrics, tls), activity);
-    OwnAnswers own = new OwnAnswers(open, desk, statistics(engine, others), settings, reports);
+    OwnAnswers own =
+        new OwnAnswers(
+            open,
+            desk,
+            statistics(engine, others),
+            settings,
+            reports,
+            () -> transactions.oldReads().readers(id));
     SqlServices services =
         new SqlServices(
             engine,
@@ -313,7 +320,7 @@ public final class Router implements AutoCloseable {
             new Exporter(dispatcher, transactions.oldReads()),
             new Loader(dispatcher, admission, bulk, clock),
             new TableRestores(storage, engine),
-            new Erasure.Services(operators, engine, clock),
+            new Erasure.Services(operators, engine, others.after(own), clock),
             hlc,
             tracing,
             access,

@@ -123,7 +123,8 @@ final class SegmentExport {
   /// Returns the shard's next page, if it has one.
   private Optional<ExportRequest> write(ExportRequest request, SegmentWriter writer)
       throws IOException {
-    ExportResponse page = export(cluster, request);
+    ExportResponse page =
+        export(cluster, request.toBuilder().setPlace(log.store().place()).build());
     if (page.getRingMoved()) {
       ringMoved = true;
       return Optional.of(request);

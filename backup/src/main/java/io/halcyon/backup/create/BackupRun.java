@@ -105,6 +105,7 @@ public final class BackupRun {
 
   private ExportRequest page(BeginExportResponse plan, @Nullable Manifest base, ByteString from) {
     return ExportRequest.newBuilder()
+        .setPlace(target.store().place())
         .setEpoch(plan.getEpoch())
         .setStart(from)
         .setEnd(ByteString.copyFrom(request.range().end()))

@@ -3,12 +3,20 @@ package io.halcyon.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
+import io.halcyon.client.SqlSession;
+import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +65,42 @@ class EraseCommandIT {
     assertThat(halcyon("admin history backups").out()).contains(backup);
     assertThat(halcyon("admin history forget", backup).code()).isZero();
     assertThat(halcyon("admin history backups").out()).doesNotContain(backup);
+  }
+
+  @Test
+  void aTransactionAndABackupThatHoldHistoryAreNamed() throws IOException {
+    String settings = "router: {transactions: {hold-after: 500ms}}";
+    try (EmbeddedCluster own =
+            Halcyon.cluster(1)
+                .shards(1)
+                .routerSettings(config ->
+                    ConfigLoader.of("router", config).file("test", settings).load().value())
+                .start();
+        SqlSession session = own.client().sql().open()) {
+      String router = "--router=" + own.routerAddress();
+      session.update("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+      session.update("BEGIN ISOLATION LEVEL REPEATABLE READ");
+      int pid = session.query("SELECT pg_backend_pid() AS pid FROM t").getFirst().getInt("pid");
+      long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+      while (own.admin().cluster().getState().getHoldsCount() == 0) {
+        assertThat(System.nanoTime() - end).as("the wait for a hold").isNegative();
+        LockSupport.parkNanos(100_000_000);
+      }
+      var at = new HlcTimestamp(own.admin().cluster().getState().getHolds(0).getTimestamp());
+      Path backup = directory.resolve("slow");
+      Run created =
+          Run.halcyon(List.of("backup", "create", "--to=" + backup, "--at=" + at, router));
+      assertThat(created.code()).as(created.err()).isZero();
+
+      Run refused = Run.halcyon(List.of("admin", "erase", "--grace=1s", "--wait=1s", router));
+
+      assertThat(refused.err()).contains("for a backup to " + backup);
+      Matcher named =
+          Pattern.compile("for transaction (\\w+) of session " + pid).matcher(refused.err());
+      assertThat(named.find()).as(refused.err()).isTrue();
+      assertThat(Run.halcyon(List.of("admin", "txn", "abort", named.group(1), router)).code())
+          .isZero();
+    }
   }
 
   @Test

@@ -7,4 +7,9 @@ package io.halcyon.router.access;
 public record Caller(String name, boolean authenticated, String from) {
   /// Somebody whom nobody has asked.
   public static final Caller ANYBODY = new Caller("", false, "");
+
+  /// Returns ` by NAME from ADDRESS` for a message, without the parts that are not known.
+  public String attribution() {
+    return (name.isEmpty() ? "" : " by " + name) + (from.isEmpty() ? "" : " from " + from);
+  }
 }

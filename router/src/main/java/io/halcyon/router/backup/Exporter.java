@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
+import io.halcyon.router.access.Caller;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.history.OldReads;
@@ -84,7 +85,7 @@ public final class Exporter {
   /// Returns one page.
   ///
   /// @throws HalcyonException with `OutOfRange` if what is asked for is kept no more
-  public ExportResponse page(ExportRequest request) {
+  public ExportResponse page(ExportRequest request, Caller caller) {
     check(request);
     if (request.getAllVersions() && Levels.of(calls.map().state()) < Levels.PLACEMENT) {
       throw failed(
@@ -104,7 +105,10 @@ public final class Exporter {
         if (page.getResolved() || page.getBlockingCount() > 0) {
           // A large commit may keep the page waiting for longer than the GC window.
           long since = request.getSinceTimestamp();
-          oldReads.paged(since == 0 ? request.getAtTimestamp() : since);
+          String place = request.getPlace().isEmpty() ? "" : " to " + request.getPlace();
+          oldReads.paged(
+              since == 0 ? request.getAtTimestamp() : since,
+              () -> "a backup" + place + caller.attribution());
         }
         unblock(request, page);
       } catch (HalcyonException e) {

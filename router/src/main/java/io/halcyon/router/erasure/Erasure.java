@@ -13,11 +13,11 @@ import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.EraseRequest;
 import io.halcyon.proto.v1.ErasureResult;
-import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.siblings.Siblings;
 import io.halcyon.sql.engine.SqlErasure;
 import io.halcyon.sql.engine.StoredEngine;
 import java.time.Duration;
@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -41,11 +42,15 @@ public final class Erasure {
   private static final int REASON_CHARS_MAX = 1_000;
 
   /// What every erasure of a router uses.
-  public record Services(ClusterAdmin admin, StoredEngine engine, PhysicalClock clock) {}
+  ///
+  /// @param routers all of them, this one included
+  public record Services(
+      ClusterAdmin admin, StoredEngine engine, Siblings routers, PhysicalClock clock) {}
 
   private final StoredEngine engine;
   private final PhysicalClock clock;
   private final ClusterSteps cluster;
+  private final Holders holders;
   private final EraseRequest request;
   private final Caller caller;
   private final Duration grace;
@@ -63,6 +68,7 @@ public final class Erasure {
     this.engine = services.engine();
     this.clock = services.clock();
     this.cluster = new ClusterSteps(services.admin());
+    this.holders = new Holders(services.routers());
     this.request = request;
     this.caller = caller;
     this.grace =
@@ -191,14 +197,8 @@ public final class Erasure {
                 .formatted(protection.getName()));
       }
     }
-    for (HistoryHold hold : state.getHoldsList()) {
-      boolean olderRequest =
-          hold.getRequestMillis() > 0 && hold.getRequestMillis() < HlcTimestamp.millisOf(horizon);
-      if (!request.getForce() && (hold.getTimestamp() < horizon || olderRequest)) {
-        obstacles.add(
-            "router %s holds older history for a transaction, backup or feed (--force fails it)"
-                .formatted(hold.getHolder()));
-      }
+    if (!request.getForce()) {
+      obstacles.addAll(holders.ofHistory(state.getHoldsList(), horizon));
     }
     if (obstacles.isEmpty()) {
       var _ = cluster.change(HistoryChange.newBuilder().setErasedBefore(horizon));
@@ -207,9 +207,13 @@ public final class Erasure {
   }
 
   private void onShards(Step step, long horizon) {
-    waiter.await(() ->
-        cluster.onShards(
-            EraseRecordsRequest.newBuilder().setStep(step).setHorizon(horizon).build()));
+    var order = EraseRecordsRequest.newBuilder().setStep(step).setHorizon(horizon).build();
+    waiter.await(() -> {
+      List<String> obstacles = cluster.onShards(order);
+      return step == Step.FENCE && !obstacles.isEmpty()
+          ? Stream.concat(holders.ofIntents(horizon).stream(), obstacles.stream()).toList()
+          : obstacles;
+    });
   }
 
   private static List<String> obstacleIf(boolean present, String obstacle) {

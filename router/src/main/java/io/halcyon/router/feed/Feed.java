@@ -369,7 +369,13 @@ final class Feed {
     }
     told.clear();
     toldBytes = 0;
-    owner.oldReads().paged(position.cursor().resolved());
+    owner.oldReads().paged(position.cursor().resolved(), this::describe);
     outlet.send(response.build(), share);
+  }
+
+  private String describe() {
+    String sources =
+        request.getTablesCount() == 0 ? "key prefixes" : String.join(", ", request.getTablesList());
+    return "a feed of " + sources + rights.caller().attribution();
   }
 }

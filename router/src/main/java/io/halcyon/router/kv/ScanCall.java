@@ -258,7 +258,7 @@ final class ScanCall {
       ByteString last = merged.page().getLast().getKey();
       PageToken next = new PageToken(whole.reverse(), readAt, whole.digest(), last);
       response.setNextPageToken(next.encode());
-      oldReads.paged(readAt);
+      oldReads.paged(readAt, () -> "a key-value scan with pages left");
     }
     return CallResult.newBuilder().setScan(response).build().toByteArray();
   }

@@ -15,6 +15,7 @@ import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
+import io.halcyon.router.access.Caller;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -41,7 +42,8 @@ final class BackupService extends BackupGrpc.BackupImplBase {
 
   @Override
   public void export(ExportRequest request, StreamObserver<ExportResponse> observer) {
-    answer(observer, () -> exporter.page(request));
+    Caller caller = Doorkeeper.caller();
+    answer(observer, () -> exporter.page(request, caller));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.halcyon.router.siblings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.ConsoleReport;
+import io.halcyon.proto.internal.v1.OldReaders;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
@@ -13,6 +14,7 @@ import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.transact.TransactionDesk;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// What this router answers about its own sessions and transactions, to itself and to the others.
 /// Thread-safe; blocks.
@@ -22,13 +24,16 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
   private final TransactionDesk desk;
   private final ClusterStatistics statistics;
   private final SharedSettings settings;
+  private final Supplier<OldReaders> oldReaders;
 
   public OwnAnswers(
       OpenSessions sessions,
       TransactionDesk desk,
       ClusterStatistics statistics,
       SharedSettings settings,
-      Function<GetConsoleReport, ConsoleReport> console) {
+      Function<GetConsoleReport, ConsoleReport> console,
+      Supplier<OldReaders> oldReaders) {
+    this.oldReaders = oldReaders;
     this.settings = settings;
     this.console = console;
     this.sessions = sessions;
@@ -54,6 +59,7 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
       }
       case GET_APPLIED_SETTINGS -> answer.setAppliedSettings(settings.applied());
       case CONSOLE_REPORT -> answer.setConsoleReport(console.apply(question.getConsoleReport()));
+      case LIST_OLD_READERS -> answer.setOldReaders(oldReaders.get());
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
       case LIST_TRANSACTIONS -> answer.addAllTransactions(desk.all().join());
       case GET_TRANSACTION ->

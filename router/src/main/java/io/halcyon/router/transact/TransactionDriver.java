@@ -306,7 +306,9 @@ final class TransactionDriver {
       input(new Input.Tick());
       contender.tick();
       if (!coordinator.over()) {
-        transactions.oldReads().open(coordinator.oldestSnapshot());
+        transactions
+            .oldReads()
+            .open(coordinator.oldestSnapshot(), () -> TransactionViews.describe(this));
         // A nameless transaction gets a new request when it is engaged.
         if (coordinator.engaged() || !(nameless || coordinator.aged() || origin.readOnly())) {
           transactions.protect(this);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// Looks at transactions, each on its own strand.
-final class TransactionViews {
+public final class TransactionViews {
   private TransactionViews() {}
 
   static CompletableFuture<List<TxnInfo>> of(
@@ -29,6 +29,21 @@ final class TransactionViews {
             .toList();
     return CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
+  }
+
+  /// Describes a transaction to an operator; to be called on its strand.
+  static String describe(TransactionDriver driver) {
+    return describe(view(driver, "", _ -> ""));
+  }
+
+  /// Describes a transaction to an operator, by a name that `halcyon admin txn abort` takes.
+  public static String describe(TxnInfo txn) {
+    // The full name contains the anchor key, which must not get into the audit log.
+    TransactionNames.Named named = TransactionNames.parse(txn.getTransaction());
+    return "transaction "
+        + (named == null ? txn.getTransaction() : TransactionNames.brief(named.id()))
+        + (txn.getSession() == 0 ? "" : " of session " + txn.getSession())
+        + (txn.getClientAddress().isEmpty() ? "" : " from " + txn.getClientAddress());
   }
 
   private static TxnInfo view(

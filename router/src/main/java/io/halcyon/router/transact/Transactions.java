@@ -265,7 +265,7 @@ public final class Transactions {
     long created = driver.coordinator().id().request().createdMillis();
 
     if (now - created > config.retryWindow().toMillis() / PROTECTED_PART && protectsRequests()) {
-      oldReads.running(created, config.retryWindow());
+      oldReads.running(created, config.retryWindow(), TransactionViews.describe(driver));
     }
   }
 

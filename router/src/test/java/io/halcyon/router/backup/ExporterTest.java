@@ -9,6 +9,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
+import io.halcyon.router.access.Caller;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.rpc.release.Levels;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ class ExporterTest {
     harness.cluster.knows(1, 0);
     int before = harness.cluster.asked(harness.cluster.leader(1));
     CompletableFuture<ExportResponse> page =
-        CompletableFuture.supplyAsync(() -> exporter.page(page(epoch)));
+        CompletableFuture.supplyAsync(() -> exporter.page(page(epoch), Caller.ANYBODY));
     while (harness.cluster.asked(harness.cluster.leader(1)) < before + 2) {
       Thread.onSpinWait();
     }
@@ -53,7 +54,9 @@ class ExporterTest {
   void anIncrementalBackupHasVersionsKeptFromItsBaseOn() {
     long base = HlcTimestamp.packMillis(SystemClock.INSTANCE.millis() - 300_000);
     var _ =
-        exporter.page(page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build());
+        exporter.page(
+            page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build(),
+            Caller.ANYBODY);
     assertThat(harness.oldReads.oldestSeconds()).isGreaterThanOrEqualTo(300);
   }
 
@@ -62,13 +65,14 @@ class ExporterTest {
     harness.cluster.level(Levels.PLACEMENT - 1);
     ExportRequest all = page(harness.cluster.epoch()).toBuilder().setAllVersions(true).build();
 
-    assertThatThrownBy(() -> exporter.page(all)).hasMessageContaining("needs cluster version 15");
+    assertThatThrownBy(() -> exporter.page(all, Caller.ANYBODY))
+        .hasMessageContaining("needs cluster version 15");
   }
 
   @Test
   void aRingThatHasMovedOnIsTold() {
     long epoch = harness.cluster.epoch();
     harness.cluster.addShard(3);
-    assertThat(exporter.page(page(epoch)).getRingMoved()).isTrue();
+    assertThat(exporter.page(page(epoch), Caller.ANYBODY).getRingMoved()).isTrue();
   }
 }

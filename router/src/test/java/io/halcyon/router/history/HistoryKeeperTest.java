@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.proto.internal.v1.OldReaders;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.proto.v1.HoldHistoryRequest;
@@ -59,18 +60,18 @@ class HistoryKeeperTest {
 
   @Test
   void shortReadsChangeNothing() {
-    pass(600, () -> reads.open(ago(29)));
-    pass(600, () -> reads.paged(ago(29)));
-    pass(600, () -> reads.open(0));
+    pass(600, () -> reads.open(ago(29), () -> "a reader"));
+    pass(600, () -> reads.paged(ago(29), () -> "a reader"));
+    pass(600, () -> reads.open(0, () -> "a reader"));
     assertThat(changes).isZero();
   }
 
   @Test
   void aTransactionIsHeldRenewedAndLetGo() {
     long snapshot = ago(0);
-    pass(31, () -> reads.open(snapshot));
+    pass(31, () -> reads.open(snapshot, () -> "a reader"));
     assertThat(held).isEqualTo(snapshot);
-    pass(3_600, () -> reads.open(snapshot));
+    pass(3_600, () -> reads.open(snapshot, () -> "a reader"));
     assertThat(held).isEqualTo(snapshot);
     assertThat(changes).isEqualTo(31);
     assertThat(reads.oldestSeconds()).isEqualTo(3_631);
@@ -81,7 +82,7 @@ class HistoryKeeperTest {
   @Test
   void aLongTransactionsRequestIsHeldUntilARetryWindowAfterItsEnd() {
     long created = clock.millis();
-    pass(3_600, () -> reads.running(created, Duration.ofMinutes(10)));
+    pass(3_600, () -> reads.running(created, Duration.ofMinutes(10), "a transaction"));
     assertThat(changes).isEqualTo(30);
 
     pass(600, () -> {});
@@ -95,7 +96,7 @@ class HistoryKeeperTest {
   @Test
   void aClientHasTenMinutesForItsNextPage() {
     long at = ago(100);
-    reads.paged(at);
+    reads.paged(at, () -> "a reader");
     pass(600, () -> {});
     assertThat(held).isEqualTo(at);
     pass(150, () -> {});
@@ -104,27 +105,27 @@ class HistoryKeeperTest {
 
   @Test
   void aReaderThatStaysBehindIsNeverPassed() {
-    pass(1, () -> reads.paged(ago(5_000)));
+    pass(1, () -> reads.paged(ago(5_000), () -> "a reader"));
     pass(
         3_600,
         () -> {
           assertThat(held).isBetween(ago(6_000), ago(5_000));
-          reads.paged(ago(5_000));
+          reads.paged(ago(5_000), () -> "a reader");
         });
     assertThat(changes).isEqualTo(31);
   }
 
   @Test
   void anOlderReadIsHeldAtOnce() {
-    pass(1, () -> reads.paged(ago(100)));
-    pass(1, () -> reads.open(ago(500)));
+    pass(1, () -> reads.paged(ago(100), () -> "a reader"));
+    pass(1, () -> reads.open(ago(500), () -> "a reader"));
     assertThat(held).isEqualTo(ago(500));
   }
 
   @Test
   void aHoldThatFailedOrWasLostIsSetAgain() {
     long at = ago(100);
-    reads.paged(at);
+    reads.paged(at, () -> "a reader");
     cutOff = true;
     pass(5, () -> {});
     cutOff = false;
@@ -133,5 +134,25 @@ class HistoryKeeperTest {
     held = 0;
     pass(1, () -> {});
     assertThat(held).isEqualTo(at);
+  }
+
+  @Test
+  void theOldestReadersAreNamedForAsLongAsTheyCount() {
+    for (int i = 0; i < 20; i++) {
+      String name = "transaction " + i;
+      reads.open(ago(100 + i), () -> name);
+    }
+    reads.paged(ago(500), () -> "a backup");
+    reads.open(ago(1), () -> "a young transaction");
+
+    assertThat(reads.readers(1).getReadersList())
+        .extracting(OldReaders.Reader::getName)
+        .hasSize(9)
+        .contains("a backup", "transaction 19", "transaction 12");
+
+    pass(61, () -> {});
+    assertThat(reads.readers(1).getReadersList())
+        .extracting(OldReaders.Reader::getName)
+        .containsExactly("a backup");
   }
 }
