@@ -29,6 +29,7 @@ import io.halcyon.proto.v1.RouterList;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
@@ -419,9 +420,9 @@ public final class Node implements AutoCloseable {
     InetSocketAddress page = ClusterView.parse(config.httpListen());
     String host = config.advertiseHost();
     return new NodeAddresses(
-        (host.isEmpty() ? rpc.getHostString() : host) + ":" + rpcPort,
-        (host.isEmpty() ? peer.getHostString() : host) + ":" + peer.getPort(),
-        (host.isEmpty() ? page.getHostString() : host) + ":" + httpPort,
+        new HostPort(host.isEmpty() ? rpc.getHostString() : host, rpcPort).toString(),
+        new HostPort(host.isEmpty() ? peer.getHostString() : host, peer.getPort()).toString(),
+        new HostPort(host.isEmpty() ? page.getHostString() : host, httpPort).toString(),
         config.advertiseIp());
   }
 

@@ -69,6 +69,7 @@ import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.monitor.MetricSampler;
@@ -184,7 +185,7 @@ public final class Router implements AutoCloseable {
             config.traceEndpoint(),
             config.traceSampleRatio(),
             "halcyon-router",
-            shownHost + ":" + config.listen().grpcPort());
+            new HostPort(shownHost, config.listen().grpcPort()).toString());
     closers.push(tracing::close);
     closers.push(Carriers.watch(loops.next())::close);
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
@@ -492,11 +493,11 @@ public final class Router implements AutoCloseable {
 
   /// Returns `host:port` of the gRPC server.
   public String grpcAddress() {
-    return config.listen().host() + ":" + grpcPort;
+    return new HostPort(config.listen().host(), grpcPort).toString();
   }
 
   private String shownAddress() {
-    return shownHost + ":" + grpcPort;
+    return new HostPort(shownHost, grpcPort).toString();
   }
 
   private RouterName name() {
@@ -511,12 +512,12 @@ public final class Router implements AutoCloseable {
 
   /// Returns `host:port` of the HTTP server.
   public String httpAddress() {
-    return config.listen().host() + ":" + httpPort;
+    return new HostPort(config.listen().host(), httpPort).toString();
   }
 
   /// Returns `host:port` of the PostgreSQL protocol; port 0 if it is not served.
   public String postgresAddress() {
-    return config.listen().host() + ":" + postgresPort;
+    return new HostPort(config.listen().host(), postgresPort).toString();
   }
 
   /// Returns what an operator can have done.
