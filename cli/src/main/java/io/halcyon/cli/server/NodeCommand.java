@@ -84,9 +84,11 @@ public final class NodeCommand implements Callable<Integer> {
             : Optional.empty();
     return ServerProcess.serve(
         node.whenClosed(),
-        () -> {
-          router.ifPresent(Router::close);
-          node.shutDown(grace);
-        });
+        BoundedShutdown.after(
+            withRouter ? grace.plus(config.value().router().closeGrace()) : grace,
+            () -> {
+              router.ifPresent(Router::close);
+              node.shutDown(grace);
+            }));
   }
 }

@@ -52,6 +52,8 @@ public final class RouterCommand implements Callable<Integer> {
     ServerProcess.traceNoBuffers();
     ServerProcess.logSettings(config, "router");
     Router router = Router.start(config.value().router()).warmedUp();
-    return ServerProcess.serve(new CompletableFuture<>(), router::close);
+    return ServerProcess.serve(
+        new CompletableFuture<>(),
+        BoundedShutdown.after(config.value().router().closeGrace(), router::close));
   }
 }

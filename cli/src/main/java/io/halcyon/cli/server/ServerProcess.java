@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The life of a server process: it serves until SIGTERM (or Ctrl-C), then closes what it opened
-/// and exits with 0; or until a server stops by itself, then it exits with 1.
+/// and exits with 0; or until a server stops by itself or does not close in time, then it exits
+/// with 1.
 final class ServerProcess {
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
   private static final int FAILED = 1;
@@ -87,15 +88,17 @@ final class ServerProcess {
   /// Serves until the end.
   ///
   /// @param ended completes when a server ended by itself, exceptionally if that was a failure
-  /// @param close closes everything gracefully; called once, at a signal
+  /// @param shutdown runs once, at a signal or a failure
   /// @return the exit code, if nobody sent a signal
-  static int serve(CompletableFuture<Void> ended, Runnable close) {
+  static int serve(CompletableFuture<Void> ended, BoundedShutdown shutdown) {
     Thread hook =
         Thread.ofPlatform()
             .name("halcyon-shutdown")
             .unstarted(() -> {
               log.atInfo().log("shutting down");
-              close.run();
+              if (!shutdown.run()) {
+                Runtime.getRuntime().halt(FAILED);
+              }
               log.atInfo().log("bye");
               // The exit code of a JVM that ends by a signal is not 0; this end is as asked for.
               Runtime.getRuntime().halt(0);
@@ -116,7 +119,7 @@ final class ServerProcess {
         log.atInfo().log("already shutting down");
       }
       if (removed) {
-        close.run();
+        var _ = shutdown.run();
       }
       return FAILED;
     }
