@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// The places of a document at which a query's terms stand, in order: a stretch of them is a
 /// document, too. Serves one call of a function.
@@ -58,8 +59,13 @@ final class Hits {
           if (all == null || next < 0 || next > last) {
             return null;
           }
-          matching.spend(last - first);
-          return all.get(first, last + 1).stream().map(i -> positions.get(first + i)).toArray();
+          IntStream.Builder within = IntStream.builder();
+          for (int i = next; i >= 0 && i <= last; i = all.nextSetBit(i + 1)) {
+            within.add(positions.get(i));
+          }
+          int[] found = within.build().toArray();
+          matching.spend(found.length + (last - first) / Long.SIZE);
+          return found;
         });
   }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A `tsquery`. Immutable.
@@ -32,7 +31,7 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     return 0;
   }
 
-  /// Returns how deep right operands and negations are nested.
+  /// Returns how deep it is nested: a right operand counts 2, and a negation 1.
   default int depth() {
     return 0;
   }
@@ -99,26 +98,24 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Pair pair
-          && nodes == pair.nodes
-          && operators().equals(pair.operators())
-          && operands().equals(pair.operands());
+      TsQuery mine = this;
+      Object theirs = other;
+      while (mine instanceof Pair one) {
+        if (!(theirs instanceof Pair another)
+            || one.joint != another.joint
+            || one.distance != another.distance
+            || !one.right.equals(another.right)) {
+          return false;
+        }
+        mine = one.left;
+        theirs = another.left;
+      }
+      return mine.equals(theirs);
     }
 
     @Override
     public int hashCode() {
-      return operands().hashCode();
-    }
-
-    private List<Map.Entry<Joint, Integer>> operators() {
-      return chain().stream().map(pair -> Map.entry(pair.joint, pair.distance)).toList();
-    }
-
-    private List<TsQuery> operands() {
-      List<Pair> chain = chain();
-      List<TsQuery> operands = new ArrayList<>(List.of(chain.getFirst().left));
-      chain.forEach(pair -> operands.add(pair.right));
-      return operands;
+      return terms().hashCode();
     }
 
     @Override
@@ -147,7 +144,7 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
             right,
             nodes() + right.nodes() + 1,
             chars() + right.chars(),
-            Math.max(depth(), right.depth() + 1)));
+            Math.max(depth(), right.depth() + 2)));
   }
 
   /// @throws SqlError 22023 if no phrase may have it
