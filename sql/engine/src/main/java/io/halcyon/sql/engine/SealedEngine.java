@@ -20,6 +20,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.privilege.Authority;
@@ -85,7 +86,7 @@ final class SealedEngine implements EngineSession {
 
     @Override
     public @Nullable String setting(String name) {
-      return above.services().setting(name);
+      return name.equals(QuotedName.QUOTE_ALL) ? "off" : above.services().setting(name);
     }
 
     @Override
@@ -96,6 +97,11 @@ final class SealedEngine implements EngineSession {
     @Override
     public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
       return above.services().variable(name, required, at);
+    }
+
+    @Override
+    public boolean variablesHideColumns() {
+      return above.services().variablesHideColumns();
     }
 
     @Override

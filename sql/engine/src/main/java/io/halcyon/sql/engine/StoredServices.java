@@ -39,6 +39,7 @@ import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.privilege.SessionRights;
 import io.halcyon.sql.privilege.SetRole;
 import io.halcyon.sql.role.PrivilegeQuestion;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Bytes;
@@ -479,6 +480,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
 
   @Override
   public String set(String name, @Nullable String value, boolean local) {
+    PlpgsqlSettings.requireRight(name, value, this::superuser);
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(superuser());
     }
@@ -506,6 +508,11 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   @Override
   public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return above.variable(name, required, at);
+  }
+
+  @Override
+  public boolean variablesHideColumns() {
+    return above.variablesHideColumns();
   }
 
   @Override

@@ -7,13 +7,15 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Where a session that is let in works, and with which settings.
 ///
 /// @param stored the settings of its role and its database
-public record Admission(DatabaseDescriptor database, Map<String, String> stored) {
+public record Admission(
+    DatabaseDescriptor database, Map<String, String> stored, boolean superuser) {
   /// Lets a user in.
   ///
   /// @param name of the database; empty for the first
@@ -55,13 +57,14 @@ public record Admission(DatabaseDescriptor database, Map<String, String> stored)
       stored.putAll(role.settings());
       stored.putAll(database.settingsOf(role));
     }
-    return new Admission(database, stored);
+    return new Admission(database, stored, authority.isSuperuser());
   }
 
   /// Returns the settings that the session begins with.
   ///
   /// @param asked by its client
   public Map<String, String> settings(Map<String, String> asked) {
+    asked.forEach((name, value) -> PlpgsqlSettings.requireRight(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     all.putAll(stored);
     all.putAll(asked);

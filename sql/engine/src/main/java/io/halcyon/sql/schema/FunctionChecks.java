@@ -7,12 +7,16 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Language;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.procedural.Bodies;
+import io.halcyon.sql.procedural.ShadowedVariables;
 import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.PlpgsqlSettings.Severity;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.HashSet;
@@ -47,6 +51,7 @@ record FunctionChecks(Schema schema) {
       Step.Block block = Bodies.block(function);
       if (block != null) {
         BlockGrammar.check(block);
+        checkShadowing(function, block);
       } else {
         requireResult(function, Scripts.parse(function.body()).statements());
       }
@@ -57,6 +62,21 @@ record FunctionChecks(Schema schema) {
       schema.remark(
           "function \"%s\" will fail when it is called: %s"
               .formatted(function.name(), e.message()));
+    }
+  }
+
+  private void checkShadowing(FunctionDescriptor function, Step.Block block) {
+    SessionServices services = schema.session().services();
+    Severity severity = PlpgsqlSettings.Check.SHADOWED_VARIABLES.severity(services::setting);
+    if (severity == Severity.NONE || "off".equals(services.setting("check_function_bodies"))) {
+      return;
+    }
+    for (String name : ShadowedVariables.in(function, block)) {
+      String message = "variable \"%s\" shadows a previously defined variable".formatted(name);
+      if (severity == Severity.ERROR) {
+        throw new SqlError(SqlState.DUPLICATE_ALIAS, message);
+      }
+      services.notice(new SqlError(SqlState.WARNING, message));
     }
   }
 

@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.privilege.SetRole;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
@@ -163,6 +164,8 @@ final class SessionStatements {
     // It is undone if the rest of the message fails; a mode holds for that rest.
     session.beginImplicit();
     String value = set.values().isEmpty() ? null : SettingText.of(name, set.values());
+    PlpgsqlSettings.requireRight(
+        name, value, () -> session.consult(context -> context.services().superuser()));
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.consult(context -> context.services().superuser()));
     }

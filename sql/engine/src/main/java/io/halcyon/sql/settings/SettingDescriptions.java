@@ -35,8 +35,9 @@ public final class SettingDescriptions {
       case "is_superuser" -> "Whether the current role is a superuser.";
       case "job_rows_per_second" -> "Rate limit of schema change jobs; 0 for none.";
       case "lc_collate", "lc_ctype" -> "Locale of the database.";
-      case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" ->
-          "Any locale is accepted and acts as C.";
+      case "lc_messages" -> "Any locale is accepted and acts as C.";
+      case "lc_monetary", "lc_numeric", "lc_time" ->
+          "Format templates that need a locale other than C are refused.";
       case "lock_timeout" -> "Fails a statement that waits this long for a lock.";
       case "max_connections" -> "Limit of connections to this router over this protocol.";
       case "max_identifier_length" -> "Longest name, in bytes.";
@@ -45,6 +46,7 @@ public final class SettingDescriptions {
       case "password_encryption" -> "How passwords are hashed.";
       case "pg_trgm.similarity_threshold" -> "Least similarity at which the % operator is true.";
       case SystemSettingRules.SLOW_STATEMENT -> "Routers log statements that run this long.";
+      case "quote_all_identifiers" -> "Whether quote_ident and format quote every name.";
       case "role" -> "Role whose privileges apply.";
       case "row_security" -> "If off, a statement that policies would filter fails.";
       case "search_path" -> "Schemas in which unqualified names are looked up.";

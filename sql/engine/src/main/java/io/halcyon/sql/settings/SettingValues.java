@@ -3,6 +3,7 @@ package io.halcyon.sql.settings;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.search.Configuration;
@@ -195,8 +196,7 @@ public final class SettingValues {
   /// Returns whether setting it deserves a notice. `pg_dump` sets the exceptions.
   public static boolean needsNotice(String name) {
     return isIgnored(name)
-        && !name.matches(
-            "(?i)xmloption|synchronize_seqscans|escape_string_warning|quote_all_identifiers");
+        && !name.matches("(?i)xmloption|synchronize_seqscans|escape_string_warning");
   }
 
   /// Returns whether a setting is accepted and has no effect.
@@ -205,15 +205,17 @@ public final class SettingValues {
     return definition != null
         && !DEFAULTS.containsKey(name)
         && !DEFAULT_ONLY.contains(definition.name())
+        && !name.equalsIgnoreCase(QuotedName.QUOTE_ALL)
         && !name.equalsIgnoreCase(Settings.MAX_CONNECTIONS);
   }
 
   /// Returns the value of a setting that nothing has set; null if there is no such setting.
   public static @Nullable String defaultOf(String name) {
     SettingDefinition definition = SettingDefinition.find(name);
-    return definition == null
-            || DEFAULTS.containsKey(name)
-            || name.equalsIgnoreCase(Settings.MAX_CONNECTIONS)
+    if (definition == null) {
+      return DEFAULTS.containsKey(name) ? DEFAULTS.get(name) : PlpgsqlSettings.defaultOf(name);
+    }
+    return DEFAULTS.containsKey(name) || name.equalsIgnoreCase(Settings.MAX_CONNECTIONS)
         ? DEFAULTS.get(name)
         : OVERRIDES.getOrDefault(definition.name(), definition.initial());
   }
@@ -242,6 +244,21 @@ public final class SettingValues {
           oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601");
       case ReplicationRole.SETTING -> oneOf(name, text, "origin", "replica", "local");
       case "password_encryption" -> only(name, text, "scram-sha-256");
+      case "default_table_access_method" -> {
+        if (!text.equals("heap")) {
+          throw invalid(name, text)
+              .withDetail("Table access method \"%s\" does not exist.".formatted(text));
+        }
+        yield text;
+      }
+      case "backslash_quote" -> {
+        // The other two values are the same in all client encodings that there are.
+        String value = byDefinition(name, text, before);
+        if (value.equals("off")) {
+          throw SqlError.unsupported("switching off " + name);
+        }
+        yield value;
+      }
       case "default_with_oids" -> only(name, truth(name, text), "off");
       // Every dump by PostgreSQL 17 and later switches it off.
       case "transaction_timeout" -> only(name, Long.toString(millis(name, text)), "0");
@@ -257,7 +274,7 @@ public final class SettingValues {
           "default_transaction_deferrable",
           "check_function_bodies",
           "escape_string_warning",
-          "quote_all_identifiers",
+          QuotedName.QUOTE_ALL,
           "synchronize_seqscans",
           "transaction_deferrable",
           "transaction_read_only" ->
@@ -282,7 +299,7 @@ public final class SettingValues {
   private static String byDefinition(String name, String text, String before) {
     SettingDefinition definition = SettingDefinition.find(name);
     if (definition == null) {
-      return text;
+      return PlpgsqlSettings.defaultOf(name) == null ? text : PlpgsqlSettings.checked(name, text);
     }
     definition.requireSettable();
     String value = definition.parse(text);

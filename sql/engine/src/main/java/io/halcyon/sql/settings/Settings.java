@@ -469,6 +469,10 @@ public final class Settings {
   /// A transaction ends.
   public void end(boolean committed) {
     if (!committed && beforeTransaction != null) {
+      // As in PostgreSQL, a custom setting stays defined once it has been set.
+      for (String name : values.keySet()) {
+        beforeTransaction.computeIfAbsent(name, added -> valueIn(initial, added));
+      }
       values = beforeTransaction;
       assigned = assignedBeforeTransaction;
       allTold = false;

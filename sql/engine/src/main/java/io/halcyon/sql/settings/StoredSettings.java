@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.text.scalar.BytesText;
 import java.util.Locale;
@@ -32,7 +33,8 @@ public final class StoredSettings {
               + "|enable_((bitmap|index|indexonly|seq)scan|hashagg|(hash|merge)join|nestloop|sort)"
               + "|(from|join)_collapse_limit|(maintenance_)?work_mem|plan_cache_mode|temp_buffers"
               + "|max_parallel_(maintenance_workers|workers_per_gather)|synchronous_commit"
-              + "|lc_(monetary|numeric|time)|xmloption|backslash_quote");
+              + "|lc_(monetary|numeric|time)|xmloption|backslash_quote|default_table_access_method"
+              + "|plpgsql\\.\\w+");
 
   private StoredSettings() {}
 
@@ -58,6 +60,7 @@ public final class StoredSettings {
     boolean known =
         SettingValues.defaults().containsKey(name)
             || ONCE_UNCHECKED.matcher(name).matches()
+            || name.equalsIgnoreCase(QuotedName.QUOTE_ALL)
             || (SettingValues.isIgnored(name) && !SettingValues.needsNotice(name));
     return !known && !name.contains(".");
   }
@@ -99,6 +102,7 @@ public final class StoredSettings {
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.services().superuser());
     }
+    PlpgsqlSettings.requireRight(name, value, session.services()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
     // A dump would write an empty list, which is no statement.

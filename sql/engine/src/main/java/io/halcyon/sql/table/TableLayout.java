@@ -117,7 +117,13 @@ public final class TableLayout {
             .distinct()
             .toList();
     this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
-    this.formatsBySettings = Lists.any(invariants(), TableLayout::formatsBytes);
+    this.formatsBySettings =
+        Lists.any(
+            invariants(),
+            each ->
+                formatsBytes(each)
+                    || BoundTrees.functions(each).stream()
+                        .anyMatch(function -> function.readsSettings()));
   }
 
   /// Index entries and stored values must not depend on the writer's `bytea_output`.
@@ -140,8 +146,10 @@ public final class TableLayout {
     if (callsFunctions) {
       return statement.in(statement.session().services().sealed(table));
     }
+    SessionServices services = statement.session().services();
     return formatsBySettings
-            && "escape".equals(statement.session().services().setting(BytesText.SETTING))
+            && ("escape".equals(services.setting(BytesText.SETTING))
+                || "on".equals(services.setting(QuotedName.QUOTE_ALL)))
         ? statement.in(statement.session().with(SessionServices.NONE))
         : statement;
   }

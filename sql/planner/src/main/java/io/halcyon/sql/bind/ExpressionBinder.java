@@ -346,7 +346,10 @@ final class ExpressionBinder {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "row expansion via \"*\" is not supported here", at);
     }
-    @Nullable BoundExpression column = reference.star() ? null : scope.find(parts, at);
+    boolean hidden =
+        context.session.services().variablesHideColumns()
+            && context.variable(parts, false, at) != null;
+    @Nullable BoundExpression column = reference.star() || hidden ? null : scope.find(parts, at);
     boolean ofSource = reference.star() && scope.hasSource(parts.getFirst());
     BoundExpression variable = ofSource ? null : context.variable(parts, column == null, at);
     if (column != null && variable != null) {

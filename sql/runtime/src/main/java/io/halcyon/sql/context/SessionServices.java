@@ -344,6 +344,11 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns whether a name that is both a {@link #variable} and a column means the variable.
+  default boolean variablesHideColumns() {
+    return false;
+  }
+
   /// Returns a transition table of the trigger that the statement is in; null if it has none of
   /// that name.
   default BoundQuery.@Nullable Given transitionTable(String name) {

@@ -122,6 +122,7 @@ public final class ExpressionCodec {
   /// A shard knows nothing of the session, such as its time zone.
   private static boolean isSameEverywhere(Function function) {
     return function.volatility() == Function.Volatility.IMMUTABLE
+        && !function.readsSettings()
         && !function.returnsSet()
         && Kernels.has(function)
         // Hashing passwords is slow by design, and would hold up a node.

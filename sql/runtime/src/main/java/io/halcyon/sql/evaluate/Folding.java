@@ -197,6 +197,7 @@ public final class Folding {
           case BoundExpression.Call call ->
               call.function().volatility() == Volatility.IMMUTABLE
                   && !call.function().isOfUsers()
+                  && !call.function().readsSettings()
                   && !call.function().returnsSet();
           case BoundExpression.Constant _,
               BoundExpression.Relabel _,

@@ -89,6 +89,11 @@ public record Function(
     VOLATILE
   }
 
+  /// Returns whether it depends on a setting, although PostgreSQL declares it immutable.
+  public boolean readsSettings() {
+    return implementation.equals("quote_ident");
+  }
+
   /// A column of a result.
   public record Output(String name, SqlType type) {}
 

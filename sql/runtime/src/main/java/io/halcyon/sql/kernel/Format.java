@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class Format {
   private final String format;
   private final List<@Nullable String> arguments;
+  private final SessionContext session;
   private final StringBuilder result = new StringBuilder();
   private int at;
   private int next;
 
-  private Format(String format, List<@Nullable String> arguments) {
+  private Format(String format, List<@Nullable String> arguments, SessionContext session) {
     this.format = format;
     this.arguments = arguments;
+    this.session = session;
   }
 
   /// @param arguments their texts; null for NULL
-  static String apply(String format, List<@Nullable String> arguments) {
-    return new Format(format, arguments).run();
+  static String apply(String format, List<@Nullable String> arguments, SessionContext session) {
+    return new Format(format, arguments, session).run();
   }
 
   private String run() {
@@ -124,7 +126,7 @@ final class Format {
     return arguments.get(index);
   }
 
-  private static String converted(char type, @Nullable String value) {
+  private String converted(char type, @Nullable String value) {
     if (value == null) {
       return switch (type) {
         case 's' -> "";
@@ -138,7 +140,7 @@ final class Format {
     return switch (type) {
       case 's' -> value;
       case 'L' -> FormatFunctions.quoteLiteral(value);
-      default -> io.halcyon.sql.lexer.QuotedName.of(value);
+      default -> FormatFunctions.quoteIdentifier(value, session);
     };
   }
 

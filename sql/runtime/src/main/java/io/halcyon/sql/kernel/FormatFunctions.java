@@ -32,7 +32,8 @@ final class FormatFunctions {
                     : joined((String) a[0], texts(types, a, 1, s, true)));
     table.typed("text_format", types -> (a, s) -> a[0] == null ? null : formatted(types, a, s));
     table.any(
-        "text_format_nv", (a, _) -> a[0] == null ? null : Format.apply((String) a[0], List.of()));
+        "text_format_nv",
+        (a, s) -> a[0] == null ? null : Format.apply((String) a[0], List.of(), s));
     table.typed(
         "textanycat(text, anynonarray)",
         types ->
@@ -130,11 +131,19 @@ final class FormatFunctions {
   private static String formatted(
       CallTypes types, @Nullable Object[] arguments, SessionContext session) {
     return Format.apply(
-        (String) Objects.requireNonNull(arguments[0]), texts(types, arguments, 1, session, false));
+        (String) Objects.requireNonNull(arguments[0]),
+        texts(types, arguments, 1, session, false),
+        session);
+  }
+
+  static String quoteIdentifier(String name, SessionContext session) {
+    return "on".equals(session.services().setting(QuotedName.QUOTE_ALL))
+        ? QuotedName.always(name)
+        : QuotedName.of(name);
   }
 
   private static void quoting(KernelTable table) {
-    table.one("quote_ident", QuotedName::of);
+    table.oneIn("quote_ident", FormatFunctions::quoteIdentifier);
     table.one("quote_literal", FormatFunctions::quoteLiteral);
     table.any("quote_nullable", (a, _) -> a[0] == null ? "NULL" : quoteLiteral((String) a[0]));
     table.typed(

@@ -7,6 +7,7 @@ import io.halcyon.sql.formatting.DateTimeReader;
 import io.halcyon.sql.formatting.DateTimeWriter;
 import io.halcyon.sql.formatting.NumberReader;
 import io.halcyon.sql.formatting.NumberWriter;
+import io.halcyon.sql.formatting.TemplateLocales;
 import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.ZoneAbbreviations;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -19,27 +20,51 @@ final class ToCharFunctions {
   private ToCharFunctions() {}
 
   static void define(KernelTable table) {
-    table.two(
+    ofTime(
+        table,
         "timestamp_to_char",
-        (Long a, String format) -> DateTimeWriter.timestamp(a, 0, () -> "", format));
-    table.twoIn("timestamptz_to_char", ToCharFunctions::zoned);
+        (Long a, String format, SessionContext _) ->
+            DateTimeWriter.timestamp(a, 0, () -> "", format));
+    ofTime(table, "timestamptz_to_char", ToCharFunctions::zoned);
     table.any(
         "timeofday",
         (_, session) ->
             zoned(session.services().nowMicros(), "Dy Mon DD HH24:MI:SS.US YYYY TZ", session));
     table.two(
         "interval_to_char", (Interval a, String format) -> DateTimeWriter.interval(a, format));
-    table.two("to_date", ToCharFunctions::date);
-    table.twoIn("to_timestamp", ToCharFunctions::timestamp);
-    table.two("numeric_to_char", NumberWriter::numeric);
-    table.two("int4_to_char", (Integer a, String format) -> NumberWriter.integer(a, format));
-    table.two(
-        "int8_to_char", (Long a, String format) -> NumberWriter.numeric(Numeric.of(a), format));
-    table.two(
-        "float4_to_char", (Double a, String format) -> NumberWriter.floating(a, true, format));
-    table.two(
-        "float8_to_char", (Double a, String format) -> NumberWriter.floating(a, false, format));
-    table.two("numeric_to_number", NumberReader::read);
+    ofTime(table, "to_date", (String text, String format, SessionContext _) -> date(text, format));
+    ofTime(table, "to_timestamp", ToCharFunctions::timestamp);
+    ofNumber(table, "numeric_to_char", NumberWriter::numeric);
+    ofNumber(table, "int4_to_char", (Integer a, String format) -> NumberWriter.integer(a, format));
+    ofNumber(
+        table,
+        "int8_to_char",
+        (Long a, String format) -> NumberWriter.numeric(Numeric.of(a), format));
+    ofNumber(
+        table,
+        "float4_to_char",
+        (Double a, String format) -> NumberWriter.floating(a, true, format));
+    ofNumber(
+        table,
+        "float8_to_char",
+        (Double a, String format) -> NumberWriter.floating(a, false, format));
+    ofNumber(table, "numeric_to_number", NumberReader::read);
+  }
+
+  private static <A> void ofTime(
+      KernelTable table, String name, RowFunction.Three<A, String, SessionContext> function) {
+    table.twoIn(
+        name,
+        (A value, String format, SessionContext session) ->
+            function.apply(value, TemplateLocales.ofTime(format, session), session));
+  }
+
+  private static <A> void ofNumber(
+      KernelTable table, String name, RowFunction.Two<A, String> function) {
+    table.twoIn(
+        name,
+        (A value, String format, SessionContext session) ->
+            function.apply(value, TemplateLocales.ofNumber(format, session)));
   }
 
   private static @Nullable String zoned(long utc, String format, SessionContext session) {

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Names as SQL needs them written, as by `quote_ident`. Stateless.
 public final class QuotedName {
+  /// The setting with which `quote_ident` and `format` quote every name.
+  public static final String QUOTE_ALL = "quote_all_identifiers";
+
   private QuotedName() {}
 
   /// Returns a name, in quotes if it would mean something else without.
@@ -16,7 +19,12 @@ public final class QuotedName {
       @Nullable Keyword keyword = Keywords.of(name);
       plain = keyword == null || keyword.kind() == KeywordKind.UNRESERVED;
     }
-    return plain ? name : "\"" + name.replace("\"", "\"\"") + "\"";
+    return plain ? name : always(name);
+  }
+
+  /// Returns a name in quotes.
+  public static String always(String name) {
+    return "\"" + name.replace("\"", "\"\"") + "\"";
   }
 
   /// Returns a name of several parts as SQL.
