@@ -39,7 +39,7 @@ public final class ClientAddress implements ServerInterceptor {
 
   private static String text(@Nullable SocketAddress remote) {
     return remote instanceof InetSocketAddress address
-        ? address.getHostString() + ":" + address.getPort()
+        ? new HostPort(address.getHostString(), address.getPort()).toString()
         : Objects.toString(remote, "");
   }
 }
