@@ -17,6 +17,7 @@ import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,7 @@ public final class OpenSession implements AutoCloseable {
   private final RequestRoom room;
   private final SessionTraces traces;
   private final TableUses tables = new TableUses();
+  private IntConsumer endTransactions = _ -> {};
   private volatile boolean closed;
   private volatile @Nullable Runnable awaited;
 
@@ -140,6 +142,18 @@ public final class OpenSession implements AutoCloseable {
   public static int ofThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? 0 : open.who.processId();
+  }
+
+  /// As {@link #ofThread}, for a transaction that the calling thread begins.
+  ///
+  /// @param endAll is given the session's number when it closes, and ends what it has left open
+  public static int ownerOfTransaction(IntConsumer endAll) {
+    OpenSession open = OF_THREAD.get();
+    if (open == null) {
+      return 0;
+    }
+    open.endTransactions = endAll;
+    return open.who.processId();
   }
 
   /// Returns what the session that the calling thread serves has to do with tables.
@@ -370,7 +384,11 @@ public final class OpenSession implements AutoCloseable {
       closed = true;
       room.share().close();
       OF_THREAD.remove();
-      all.closed(who.processId());
+      try {
+        endTransactions.accept(who.processId());
+      } finally {
+        all.closed(who.processId());
+      }
     }
   }
 }

@@ -44,7 +44,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private final BulkAccess bulk;
   private final RingRouting routing;
   private final SnapshotReader reader;
-  private final int session = OpenSession.ofThread();
+  private final int session;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private final long bornMillis;
   private final int staleMillis;
@@ -59,6 +59,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
 
   /// @param staleMillis the age of its snapshot; 0 for the present
   QuerySnapshot(Transactions transactions, BulkAccess bulk, int staleMillis) {
+    this.session = OpenSession.ownerOfTransaction(transactions::sessionClosed);
     this.staleMillis = staleMillis;
     this.transactions = transactions;
     this.bulk = bulk;

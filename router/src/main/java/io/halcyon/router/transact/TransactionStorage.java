@@ -193,7 +193,13 @@ public final class TransactionStorage implements Storage {
             transactions.nextRequest(), Transactions.nextCoordinator(), null, isolation, readAt);
     Strand strand = new Strand();
     boolean readOnly = mode.readOnly() || readAt != 0;
-    Origin origin = new Origin("", "sql", isolation, readOnly, OpenSession.ofThread());
+    Origin origin =
+        new Origin(
+            "",
+            "sql",
+            isolation,
+            readOnly,
+            OpenSession.ownerOfTransaction(transactions::sessionClosed));
     TransactionDriver driver = transactions.begin(strand, settings, start, origin);
     driver.nameless();
     driver.ofSql();
