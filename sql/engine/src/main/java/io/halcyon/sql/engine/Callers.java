@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ final class Callers {
     private final Reach allowed;
     private final SessionContext context;
     private final OvertakenScans scans;
+    private IntPredicate changes = _ -> false;
     private Set<Integer> heldBack = Set.of();
     private boolean settled;
     private @Nullable Routine called;
@@ -53,6 +55,11 @@ final class Callers {
       this.allowed = allowed;
       this.context = context;
       this.scans = scans;
+    }
+
+    /// Says which tables it changes itself.
+    void changes(IntPredicate tables) {
+      changes = tables;
     }
 
     Reach allowed() {
@@ -144,6 +151,11 @@ final class Callers {
 
   Caller innermost() {
     return running.element();
+  }
+
+  /// Returns whether the innermost statement changes the rows of a table itself.
+  boolean changes(int table) {
+    return !running.isEmpty() && innermost().changes.test(table);
   }
 
   int triggerDepth() {

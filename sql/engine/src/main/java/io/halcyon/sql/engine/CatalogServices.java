@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -60,6 +61,16 @@ abstract class CatalogServices implements DescribingServices {
     return view().ownType(parts) instanceof CompositeDescriptor type
         ? (Long) (long) type.relationId()
         : null;
+  }
+
+  @Override
+  public void requireUsage(String name, SessionContext session) {
+    CatalogSnapshot catalog = view().snapshot();
+    SchemaDescriptor schema = catalog.schema(name);
+    if (schema != null) {
+      Authority.of(catalog, session.user(), session.services().authenticated())
+          .require(Privilege.USAGE, schema.id());
+    }
   }
 
   @Override
@@ -157,11 +168,6 @@ abstract class CatalogServices implements DescribingServices {
   public @Nullable String schemaName(long oid) {
     CatalogView seen = seen();
     return seen == null ? null : SystemTexts.schemaName(oid, seen.snapshot());
-  }
-
-  @Override
-  public @Nullable String sequenceOf(long relation, String column) {
-    return SystemTexts.sequenceOf(relation, column, view().snapshot());
   }
 
   @Override

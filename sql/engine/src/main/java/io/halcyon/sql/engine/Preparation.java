@@ -43,6 +43,7 @@ final class Preparation {
   private final EngineTransaction within;
   private final ReadingGuard guard;
   private final Function<RelationDescriptor, Target> targets;
+  private boolean explaining;
 
   /// @param declared types of parameters as the client has them
   Preparation(List<SqlType> declared, SessionContext context, EngineTransaction within) {
@@ -51,6 +52,12 @@ final class Preparation {
     this.within = within;
     this.guard = new ReadingGuard(within.view(context), context);
     this.targets = guard.targets(relation -> Targets.of(relation, within));
+  }
+
+  /// Returns the types of a statement's parameters. It is not run, and so needs no privileges.
+  List<SqlType> parametersOf(Statement statement) {
+    var _ = guard.withoutRunning();
+    return of(statement).parameters();
   }
 
   /// @throws SqlError if it means nothing, or must not be run by this user
@@ -101,9 +108,11 @@ final class Preparation {
             guard.written());
       }
       case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
-        QueryBinder.Bound bound =
-            QueryBinder.prepare(
-                query, as.withData() ? guard : guard.withoutPolicies(), targets, context, declared);
+        if (!as.withData()) {
+          // A plan tells of the tables' statistics.
+          var _ = explaining ? guard.withoutPolicies() : guard.withoutRunning();
+        }
+        QueryBinder.Bound bound = QueryBinder.prepare(query, guard, targets, context, declared);
         guard.require(bound.changes());
         if (as.materializedView() && !bound.parameters().isEmpty()) {
           throw new SqlError(
@@ -118,6 +127,7 @@ final class Preparation {
       case TableStatement.RefreshView refresh -> refresh(refresh);
       case MaintenanceStatement.Explain explain -> {
         Explainer.Options options = Explainer.Options.of(explain);
+        explaining = true;
         PreparedStatement explained = of(explain.statement());
         yield new PreparedStatement(
             statement,
@@ -212,8 +222,13 @@ final class Preparation {
     Query query = (Query) Parser.stored(Objects.requireNonNull(view.query()));
     ReadingGuard inside =
         new ReadingGuard(within.view(context).inside(view), context).refreshing(view.id());
-    QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
-    inside.requireForRefresh(view.id());
+    boolean runs = refresh.withData() || explaining;
+    QueryBinder.Bound bound =
+        QueryBinder.prepare(
+            query, runs ? inside : inside.withoutRunning(), targets, context, List.of());
+    if (runs) {
+      inside.requireForRefresh(view.id());
+    }
     return withoutRows(
         refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query(), view.id()));
   }

@@ -320,6 +320,20 @@ record PreparedStatement(
         || meaning instanceof OfRefresh;
   }
 
+  /// Returns whether it, or a query of its `WITH`, changes a table directly or through views.
+  boolean targets(int table) {
+    Predicate<BoundChange> ofTable = change -> change.target().relation().id() == table;
+    Predicate<List<BoundQuery.Changed>> anyOfTable =
+        changes -> Lists.any(changes, each -> ofTable.test(each.change()));
+    return switch (meaning) {
+      case OfChange(var change, var beside) -> ofTable.test(change) || anyOfTable.test(beside);
+      case OfQuery(_, var changes) -> anyOfTable.test(changes);
+      case OfTableAs as -> anyOfTable.test(as.changes());
+      case OfExplain explain -> explain.explained().targets(table);
+      default -> false;
+    };
+  }
+
   /// Returns whether the meaning is still the same.
   boolean fits(CatalogSnapshot now, SessionContext context) {
     return meaning instanceof OfSchema

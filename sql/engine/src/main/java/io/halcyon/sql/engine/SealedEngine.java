@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
@@ -144,8 +143,7 @@ final class SealedEngine implements EngineSession {
             context,
             declared);
     guard.require(List.of());
-    if (!Uses.of(bound.query()).isEmpty()
-        || Lists.any(guard.uses(), use -> use.privilege() != Privilege.EXECUTE)) {
+    if (!Uses.of(bound.query()).isEmpty() || !guard.relations().isEmpty()) {
       throw refusal("read tables or views");
     }
     UserCalls.visit(bound.query(), each -> requireRepeatable(each, guard));

@@ -1,18 +1,21 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.system.InquiredRelation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A session's use of sequences: its rights, and the values that it took last. See {@link
@@ -40,29 +43,32 @@ final class SessionSequences {
   }
 
   private static SequenceDescriptor sequence(CatalogSnapshot catalog, long oid) {
-    Descriptor found = catalog.find((int) oid);
-    if (found instanceof SequenceDescriptor sequence) {
+    if (catalog.find((int) oid) instanceof SequenceDescriptor sequence) {
       return sequence;
     }
-    if (found == null) {
-      throw new SqlError(SqlState.UNDEFINED_TABLE, "could not open relation with OID " + oid);
-    }
-    throw new SqlError(
-        SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence".formatted(found.name()));
+    InquiredRelation other = InquiredRelation.find(oid, catalog);
+    throw other == null
+        ? new SqlError(SqlState.UNDEFINED_TABLE, "could not open relation with OID " + oid)
+        : other.notASequence();
   }
 
+  /// @param changes tells whether the statement under way changes the rows of a table
   /// @param known as of {@link SequenceReserves#next}
   long[] next(
       CatalogSnapshot catalog,
       long oid,
       int count,
       @Nullable Authority rights,
+      IntPredicate changes,
       SequenceReserves.@Nullable Knowledge known) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireWritable(sequence, "nextval()");
-    if (rights != null) {
-      requireUse(sequence, rights);
+    // An identity column needs only the privilege to write it, which may be a view's owner's.
+    if (rights != null
+        && !mayUse(sequence, rights, Privilege.UPDATE)
+        && !(isOfIdentity(sequence, catalog) && changes.test(sequence.ownerTable()))) {
+      rights.require(Privilege.USAGE, sequence.id());
     }
+    requireWritable(sequence, "nextval()");
     return reserves.next(
         sequence,
         count,
@@ -80,18 +86,33 @@ final class SessionSequences {
     }
   }
 
-  private static void requireUse(SequenceDescriptor sequence, Authority rights) {
-    // Who may insert rows takes the numbers that they need.
-    boolean ofTable =
-        sequence.ownerTable() != 0
-            && rights.mayOnAnyColumn(Privilege.INSERT, sequence.ownerTable());
-    if (!ofTable && !rights.may(Privilege.UPDATE, sequence.id())) {
+  /// Whoever may insert rows has `USAGE` on their table's sequences.
+  ///
+  /// @param instead of `USAGE`
+  private static boolean mayUse(SequenceDescriptor sequence, Authority rights, Privilege instead) {
+    return rights.may(Privilege.USAGE, sequence.id())
+        || rights.may(instead, sequence.id())
+        || (sequence.ownerTable() != 0
+            && rights.mayOnAnyColumn(Privilege.INSERT, sequence.ownerTable()));
+  }
+
+  private static boolean isOfIdentity(SequenceDescriptor sequence, CatalogSnapshot catalog) {
+    if (!(catalog.find(sequence.ownerTable()) instanceof TableDescriptor table)) {
+      return false;
+    }
+    Generated generated = table.columnById(sequence.ownerColumn()).generated();
+    return generated == Generated.IDENTITY_ALWAYS || generated == Generated.IDENTITY_BY_DEFAULT;
+  }
+
+  private static void requireReadable(SequenceDescriptor sequence, @Nullable Authority rights) {
+    if (rights != null && !mayUse(sequence, rights, Privilege.SELECT)) {
       rights.require(Privilege.USAGE, sequence.id());
     }
   }
 
-  long current(CatalogSnapshot catalog, long oid) {
+  long current(CatalogSnapshot catalog, long oid, @Nullable Authority rights) {
     SequenceDescriptor sequence = sequence(catalog, oid);
+    requireReadable(sequence, rights);
     Long value = taken.get(sequence.id());
     if (value == null) {
       throw new SqlError(
@@ -112,21 +133,24 @@ final class SessionSequences {
     last = null;
   }
 
-  long last(CatalogSnapshot catalog) {
-    Long value = last == null || catalog.find(last) == null ? null : taken.get(last);
-    if (value == null) {
+  long last(CatalogSnapshot catalog, @Nullable Authority rights) {
+    Long value = last == null ? null : taken.get(last);
+    if (last == null
+        || value == null
+        || !(catalog.find(last) instanceof SequenceDescriptor sequence)) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
     }
+    requireReadable(sequence, rights);
     return value;
   }
 
   void set(CatalogSnapshot catalog, long oid, SequencePosition to, @Nullable Authority rights) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireWritable(sequence, "setval()");
     if (rights != null) {
       rights.require(Privilege.UPDATE, sequence.id());
     }
+    requireWritable(sequence, "setval()");
     reserves.giveBack();
     engine.sequences().set(sequence, to.last(), to.called());
     if (to.called()) {

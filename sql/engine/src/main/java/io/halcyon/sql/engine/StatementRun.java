@@ -70,6 +70,7 @@ record StatementRun(
     Reach allowed = statement.allowed();
     boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
     Caller caller = new Caller(usesTables, allowed, above, new OvertakenScans(budget));
+    caller.changes(statement::targets);
     now.tables()
         .onlyReads(
             now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));

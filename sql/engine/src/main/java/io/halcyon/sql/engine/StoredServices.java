@@ -38,7 +38,6 @@ import io.halcyon.sql.privilege.KeyDescriber;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.privilege.SessionRights;
 import io.halcyon.sql.privilege.SetRole;
-import io.halcyon.sql.role.PrivilegeQuestion;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
@@ -169,7 +168,11 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
             ? catalog.find(oid.intValue())
             : catalog.requireDatabase(which.toString());
     if (!(found instanceof DatabaseDescriptor)) {
-      return null;
+      if (superuser()) {
+        return null;
+      }
+      throw new SqlError(
+          SqlState.INVALID_CATALOG_NAME, "database with OID %s does not exist".formatted(which));
     }
     Objects.requireNonNull(authority).require(Privilege.CONNECT, found.id());
     return new RelationSizes(engine.storage(), catalog.in(found.id())).ofAll();
@@ -429,12 +432,17 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   public long[] nextValues(long oid, int count) {
     CatalogSnapshot now = view().snapshot();
     return sequences.next(
-        now, oid, count, authority, transaction == null ? null : transaction.knowledge());
+        now,
+        oid,
+        count,
+        authority,
+        table -> transaction != null && transaction.callers().changes(table),
+        transaction == null ? null : transaction.knowledge());
   }
 
   @Override
   public long currentValue(long oid) {
-    return sequences.current(view().snapshot(), oid);
+    return sequences.current(view().snapshot(), oid, authority);
   }
 
   @Override
@@ -465,7 +473,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
 
   @Override
   public long lastValue() {
-    return sequences.last(view().snapshot());
+    return sequences.last(view().snapshot(), authority);
   }
 
   @Override
@@ -543,22 +551,6 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   @Override
   public @Nullable String setting(String name) {
     return above.setting(name);
-  }
-
-  @Override
-  public boolean may(@Nullable Object role, Asked kind, Object object, String privileges) {
-    CatalogSnapshot catalog = view().snapshot();
-    return new PrivilegeQuestion(
-            catalog, java.util.Objects.requireNonNull(authority), this::relation)
-        .may(role, kind, object, privileges);
-  }
-
-  @Override
-  public @Nullable Boolean mayOnColumn(
-      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
-    return new PrivilegeQuestion(
-            view().snapshot(), Objects.requireNonNull(authority), this::relation)
-        .mayOnColumn(role, table, column, privileges);
   }
 
   @Override

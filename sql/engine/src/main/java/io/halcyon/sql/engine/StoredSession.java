@@ -80,6 +80,12 @@ final class StoredSession implements EngineSession {
   }
 
   @Override
+  public List<SqlType> parametersOf(
+      Statement statement, List<SqlType> declared, SessionContext context) {
+    return looking(within -> preparation(declared, context, within).parametersOf(statement));
+  }
+
+  @Override
   public void revalidate(Prepared prepared, SessionContext context) {
     var _ = looking(within -> bound((CachedStatement) prepared, within, context));
   }
@@ -135,8 +141,13 @@ final class StoredSession implements EngineSession {
 
   private PreparedStatement prepare(
       Statement statement, List<SqlType> declared, SessionContext above, EngineTransaction within) {
+    return preparation(declared, above, within).of(statement);
+  }
+
+  private Preparation preparation(
+      List<SqlType> declared, SessionContext above, EngineTransaction within) {
     List<SqlType> types = declared.stream().map(within.snapshot()::current).toList();
-    return new Preparation(types, served(above, within), within).of(statement);
+    return new Preparation(types, served(above, within), within);
   }
 
   /// Returns a session's context with what functions may ask of this engine.

@@ -23,6 +23,7 @@ import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What names mean in a condition of a policy: what they did when it was made, whatever the search
@@ -93,6 +94,16 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
     return view == 0
         ? guard.columnUse(reader, relation, command)
         : guard.columnUse(relation, view, command);
+  }
+
+  @Override
+  public <T> T inCommonTable(Object table, Supplier<T> binding) {
+    return guard.inCommonTable(table, binding);
+  }
+
+  @Override
+  public void readsCommonTable(Object table) {
+    guard.readsCommonTable(table);
   }
 
   @Override

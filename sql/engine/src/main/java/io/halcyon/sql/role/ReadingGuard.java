@@ -27,6 +27,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.role.StatementParts.Noted;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stands between the binder and the catalog, notes which relations a statement reads, and checks
@@ -50,11 +52,12 @@ public final class ReadingGuard implements Catalog {
   private final Authority authority;
   private final SessionContext session;
   private final Oversight log;
-  private final List<RelationDescriptor> read = new ArrayList<>();
-  private final List<RelationDescriptor> locked = new ArrayList<>();
-  private final List<Indirect> indirect = new ArrayList<>();
-  private final List<UsedColumns> ownColumns = new ArrayList<>();
-  private final List<UsedColumns> indirectColumns = new ArrayList<>();
+  private final StatementParts parts = new StatementParts();
+  private final List<Noted<RelationDescriptor>> read = new ArrayList<>();
+  private final List<Noted<RelationDescriptor>> locked = new ArrayList<>();
+  private final List<Noted<Indirect>> indirect = new ArrayList<>();
+  private final List<Noted<UsedColumns>> ownColumns = new ArrayList<>();
+  private final List<Noted<UsedColumns>> indirectColumns = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Set<Integer> written = new TreeSet<>();
@@ -64,6 +67,7 @@ public final class ReadingGuard implements Catalog {
   /// Whom policies are chosen for; null if none are applied.
   private @Nullable Authority subject;
 
+  private boolean runs = true;
   private boolean policed;
   private boolean namesRowType;
 
@@ -83,6 +87,13 @@ public final class ReadingGuard implements Catalog {
   public ReadingGuard withoutPolicies() {
     subject = null;
     return this;
+  }
+
+  /// Says that what is bound will not be run at all, so that it needs no privileges but those on
+  /// the schemas that it names.
+  public ReadingGuard withoutRunning() {
+    runs = false;
+    return withoutPolicies();
   }
 
   /// Says that it is the query of a materialized view, whose rows are for that one's owner.
@@ -117,21 +128,25 @@ public final class ReadingGuard implements Catalog {
     if (view != 0) {
       return columnUse(readerOf(view), relation, command);
     }
-    ownColumns.add(new UsedColumns(authority, Privilege.valueOf(command.name()), relation));
-    return ownColumns.getLast();
+    ownColumns.add(
+        parts.note(new UsedColumns(authority, Privilege.valueOf(command.name()), relation)));
+    return ownColumns.getLast().value();
   }
 
   /// The same for a relation that a view or a policy names.
   ColumnUse columnUse(Authority reader, RelationDescriptor relation, Command command) {
-    indirectColumns.add(new UsedColumns(reader, Privilege.valueOf(command.name()), relation));
-    return indirectColumns.getLast();
+    indirectColumns.add(
+        parts.note(new UsedColumns(reader, Privilege.valueOf(command.name()), relation)));
+    return indirectColumns.getLast().value();
   }
 
   private void requireColumns() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    ownColumns.forEach(
-        used -> audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
-    for (UsedColumns used : indirectColumns) {
+    parts
+        .running(ownColumns)
+        .forEach(used ->
+            audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
+    for (UsedColumns used : parts.running(indirectColumns)) {
       // DML that names no column needs no SELECT through a view. But whoever may read only some
       // columns
       // must not test the others by the WHERE of a view of their own.
@@ -159,7 +174,7 @@ public final class ReadingGuard implements Catalog {
   public @Nullable RelationDescriptor relation(List<String> name) {
     RelationDescriptor found = noted(catalog.relation(name));
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
-      read.add(found);
+      read.add(parts.note(found));
       int columns = (int) found.columns().stream().filter(column -> !column.hidden()).count();
       names.put(Relation.written(name), new Relation.Found((int) found.id(), columns));
     }
@@ -182,9 +197,9 @@ public final class ReadingGuard implements Catalog {
       return;
     }
     if (view == 0) {
-      locked.add(relation);
+      locked.add(parts.note(relation));
     } else {
-      indirect.add(new Indirect(readerOf(view), Privilege.UPDATE, (int) relation.id()));
+      indirect.add(parts.note(new Indirect(readerOf(view), Privilege.UPDATE, (int) relation.id())));
     }
   }
 
@@ -204,7 +219,7 @@ public final class ReadingGuard implements Catalog {
   /// Takes note of what a view or a policy names.
   @Nullable RelationDescriptor readBy(Authority reader, @Nullable RelationDescriptor found) {
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
-      indirect.add(new Indirect(reader, Privilege.SELECT, (int) found.id()));
+      indirect.add(parts.note(new Indirect(reader, Privilege.SELECT, (int) found.id())));
     }
     return noted(found);
   }
@@ -212,6 +227,16 @@ public final class ReadingGuard implements Catalog {
   @Override
   public boolean isTriggered(long view, Command command) {
     return catalog.isTriggered(view, command);
+  }
+
+  @Override
+  public <T> T inCommonTable(Object table, Supplier<T> binding) {
+    return parts.inCommonTable(table, binding);
+  }
+
+  @Override
+  public void readsCommonTable(Object table) {
+    parts.readsCommonTable(table);
   }
 
   @Override
@@ -260,7 +285,7 @@ public final class ReadingGuard implements Catalog {
 
   /// Returns which stored relations have been named so far, by id, each once.
   public List<Integer> relations() {
-    return read.stream().map(relation -> (int) relation.id()).distinct().sorted().toList();
+    return read.stream().map(relation -> (int) relation.value().id()).distinct().sorted().toList();
   }
 
   /// Returns the tables that running the statement may touch: by their names, through views, or by
@@ -311,13 +336,22 @@ public final class ReadingGuard implements Catalog {
 
   /// Checks a bound query.
   public void require(List<BoundQuery.Changed> changes) {
-    for (RelationDescriptor relation : read) {
+    for (Noted<RelationDescriptor> each : read) {
+      RelationDescriptor relation = each.value();
+      audited(Privilege.SELECT, relation, () -> authority.requireSchemaOf((int) relation.id()));
+    }
+    if (!runs) {
+      return;
+    }
+    for (RelationDescriptor relation : parts.running(read)) {
       require(Privilege.SELECT, relation);
     }
     changes.forEach(each -> require(each.change()));
-    locked.forEach(relation -> require(Privilege.UPDATE, relation));
-    indirect.forEach(
-        each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
+    parts.running(locked).forEach(relation -> require(Privilege.UPDATE, relation));
+    parts
+        .running(indirect)
+        .forEach(
+            each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
     requireColumns();
   }
 
@@ -325,8 +359,11 @@ public final class ReadingGuard implements Catalog {
   public void requireForRefresh(int view) {
     require(List.of());
     Authority owner = Authority.ofOwner(catalog.snapshot(), view);
-    relations().forEach(relation -> owner.requireColumns(Privilege.SELECT, relation, List.of()));
-    ownColumns.forEach(used -> used.requireOf(owner, catalog.snapshot()));
+    parts
+        .running(read)
+        .forEach(
+            relation -> owner.requireColumns(Privilege.SELECT, (int) relation.id(), List.of()));
+    parts.running(ownColumns).forEach(used -> used.requireOf(owner, catalog.snapshot()));
     // Policies ask who the current user is.
     if (policed && !Objects.equals(owner.role(), authority.role())) {
       throw SqlError.unsupported(
@@ -337,7 +374,13 @@ public final class ReadingGuard implements Catalog {
 
   /// Checks a bound change.
   public void require(BoundChange change, List<BoundQuery.Changed> beside) {
-    require(change);
+    if (runs) {
+      require(change);
+    } else {
+      List<Target.View> views = change.target().views();
+      authority.requireSchemaOf(
+          (int) (views.isEmpty() ? change.target().relation() : views.getFirst().relation()).id());
+    }
     require(beside);
   }
 
@@ -349,7 +392,8 @@ public final class ReadingGuard implements Catalog {
       RelationDescriptor next =
           i + 1 < views.size() ? views.get(i + 1).relation() : target.relation();
       indirect.add(
-          new Indirect(readerOf(views.get(i).relation().id()), privilege, (int) next.id()));
+          parts.note(
+              new Indirect(readerOf(views.get(i).relation().id()), privilege, (int) next.id())));
     }
   }
 
@@ -447,7 +491,7 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public void aggregated(io.halcyon.sql.function.Function aggregate) {
-    indirect.add(new Indirect(authority, Privilege.EXECUTE, aggregate.id()));
+    indirect.add(parts.note(new Indirect(authority, Privilege.EXECUTE, aggregate.id())));
   }
 
   /// Returns the ids of the schemas of the users' functions that are called, by the calls' offsets.

@@ -85,7 +85,8 @@ public final class NamedStatements {
 
   void prepare(SessionStatement.Prepare prepare) {
     List<SqlType> declared = prepare.types().stream().map(this::type).toList();
-    List<SqlType> types = prepared(prepare.statement(), declared).parameters();
+    List<SqlType> types =
+        session.engine().parametersOf(prepare.statement(), declared, session.context());
     if (ofProtocol.get(prepare.name()) != null || named.get(prepare.name()) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_PREPARED_STATEMENT,

@@ -26,6 +26,13 @@ public interface EngineSession extends AutoCloseable {
   /// @param declared types of the first parameters; `unknown` where they are to be found
   Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context);
 
+  /// Returns the types of the parameters of a statement that is not run yet, whether or not the
+  /// user may run it.
+  default List<SqlType> parametersOf(
+      Statement statement, List<SqlType> declared, SessionContext context) {
+    return prepare(statement, declared, context).parameters();
+  }
+
   /// Binds a prepared statement again if the catalog has changed, without running it.
   ///
   /// @throws io.halcyon.sql.error.SqlError if it means nothing any more

@@ -1,25 +1,15 @@
 package io.halcyon.sql.system;
 
-import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.RoleDescriptor;
-import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.CatalogInquiry;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,8 +45,6 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
           "backward_scan",
           "btree");
 
-  private static final String GRANTABLE = " WITH GRANT OPTION";
-
   /// @param arguments none is NULL: the functions are strict
   public @Nullable Object answer(CatalogInquiry inquiry, List<Object> arguments) {
     long oid = !arguments.isEmpty() && arguments.getFirst() instanceof Long first ? first : 0;
@@ -78,15 +66,27 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
               ? (Object) (long) table.primary().id()
               : null;
       case TEMPORARY_SCHEMA -> PgServer.schemaId(SchemaDescriptor.TEMPORARY.name(), catalog());
-      case TYPE_PRIVILEGE -> typePrivilege(arguments);
-      case LANGUAGE_PRIVILEGE ->
-          exists(ObjectClass.LANGUAGE, object(arguments))
-              ? privilege(arguments, "USAGE", true, 0)
-              : null;
-      case TABLESPACE_PRIVILEGE ->
-          exists(ObjectClass.TABLESPACE, object(arguments)) ? tablespacePrivilege(arguments) : null;
-      case SERVER_PRIVILEGE -> absent("server", object(arguments));
-      case WRAPPER_PRIVILEGE -> absent("foreign-data wrapper", object(arguments));
+      case SERIAL_SEQUENCE ->
+          SystemTexts.sequenceOf(
+              InquiredRelation.oid(arguments.getFirst(), session),
+              (String) arguments.get(1),
+              catalog());
+      case SEQUENCE_LAST_VALUE -> new SequenceInquiries(catalog(), session).lastValue(oid);
+      case SEQUENCE_PARAMETERS -> new SequenceInquiries(catalog(), session).parameters(oid);
+      case HAS_ROLE -> privileges(arguments).onRole();
+      case TABLE_PRIVILEGE -> privileges(arguments).onTable();
+      case COLUMN_PRIVILEGE -> privileges(arguments).onColumn();
+      case ANY_COLUMN_PRIVILEGE -> privileges(arguments).onAnyColumn();
+      case SEQUENCE_PRIVILEGE -> privileges(arguments).onSequence();
+      case SCHEMA_PRIVILEGE -> privileges(arguments).onSchema();
+      case DATABASE_PRIVILEGE -> privileges(arguments).onDatabase();
+      case FUNCTION_PRIVILEGE -> privileges(arguments).onFunction();
+      case PARAMETER_PRIVILEGE -> privileges(arguments).onParameter();
+      case TYPE_PRIVILEGE -> privileges(arguments).onType();
+      case LANGUAGE_PRIVILEGE -> privileges(arguments).onLanguage();
+      case TABLESPACE_PRIVILEGE -> privileges(arguments).onTablespace();
+      case SERVER_PRIVILEGE -> privileges(arguments).onAbsent("server");
+      case WRAPPER_PRIVILEGE -> privileges(arguments).onAbsent("foreign-data wrapper");
       case SETTINGS -> rows("pg_settings");
       case STATEMENTS ->
           PgStatStatements.view((Boolean) arguments.getFirst()).rows(catalog(), session);
@@ -160,94 +160,7 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
     return methods == null ? null : method.matches(methods);
   }
 
-  /// Returns the name or OID that a privilege inquiry is about.
-  private static Object object(List<Object> arguments) {
-    return arguments.get(arguments.size() - 2);
-  }
-
-  private boolean exists(ObjectClass kind, Object object) {
-    Map<Long, ObjectDirectory.Entry> all = ObjectDirectory.of(catalog()).all(kind);
-    if (object instanceof Long oid) {
-      return all.containsKey(oid);
-    }
-    if (all.values().stream().noneMatch(each -> each.name().equals(object))) {
-      throw undefined(kind.noun(), object);
-    }
-    return true;
-  }
-
-  /// An unknown name is an error, and an unknown OID gives NULL.
-  private static @Nullable Object absent(String noun, Object object) {
-    if (object instanceof String) {
-      throw undefined(noun, object);
-    }
-    return null;
-  }
-
-  private static SqlError undefined(String noun, Object name) {
-    return new SqlError(
-        SqlState.UNDEFINED_OBJECT, "%s \"%s\" does not exist".formatted(noun, name));
-  }
-
-  private @Nullable Boolean typePrivilege(List<Object> arguments) {
-    long oid =
-        (Long)
-            (object(arguments) instanceof String name
-                ? TextFormats.read(Types.REGTYPE, -1, name, session)
-                : object(arguments));
-    OwnType own = catalog().definitionOf((int) oid);
-    return exists(ObjectClass.TYPE, oid)
-        ? privilege(arguments, "USAGE", true, own == null ? RowTypes.relation((int) oid) : own.id())
-        : null;
-  }
-
-  private boolean tablespacePrivilege(List<Object> arguments) {
-    Descriptor found =
-        object(arguments) instanceof Long oid
-            ? catalog().find(oid.intValue())
-            : catalog().tablespaces().named((String) object(arguments));
-    boolean superuser = privilege(arguments, "CREATE", false, 0);
-    if (superuser || found == null) {
-      return superuser;
-    }
-    Authority user = user(arguments);
-    return user.mayGrant(RoleDescriptor.Privilege.CREATE, found.id(), AclEntry.WHOLE)
-        || privilege(arguments, "CREATE", user.may(RoleDescriptor.Privilege.CREATE, found.id()), 0);
-  }
-
-  /// Answers for a kind of object that has one privilege, which cannot be granted or revoked.
-  ///
-  /// @param object the id by which its owner is known; 0 for a built-in one
-  private boolean privilege(List<Object> arguments, String only, boolean ofPublic, int object) {
-    Authority user = user(arguments);
-    boolean held = user.isSuperuser() || (object != 0 && user.owns(object));
-    for (String asked : ((String) arguments.getLast()).split(",", -1)) {
-      boolean plain = asked.strip().equalsIgnoreCase(only);
-      if (!plain && !asked.strip().equalsIgnoreCase(only + GRANTABLE)) {
-        throw new SqlError(
-            SqlState.INVALID_PARAMETER_VALUE,
-            "unrecognized privilege type: \"%s\"".formatted(asked.strip()));
-      }
-      held |= plain && ofPublic;
-    }
-    return held;
-  }
-
-  private Authority user(List<Object> arguments) {
-    return arguments.size() == 2
-        ? Authority.of(catalog(), session)
-        : authority(arguments.getFirst());
-  }
-
-  private Authority authority(Object role) {
-    if (role.equals(session.user())) {
-      return Authority.of(catalog(), session);
-    }
-    Descriptor found =
-        role instanceof Long oid ? catalog().find(oid.intValue()) : catalog().role((String) role);
-    if (!(found instanceof RoleDescriptor)) {
-      throw undefined("role", role);
-    }
-    return Authority.of(catalog(), found.name());
+  private PrivilegeInquiry privileges(List<Object> arguments) {
+    return new PrivilegeInquiry(catalog(), session, arguments);
   }
 }

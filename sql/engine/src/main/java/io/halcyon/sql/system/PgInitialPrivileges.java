@@ -21,7 +21,12 @@ final class PgInitialPrivileges {
   }
 
   static SqlArray of(SystemTable table, CatalogSnapshot catalog, SessionContext session) {
-    return acl("r", SUPERUSERS_ONLY.contains(table.relation().name()) ? "" : "r", catalog, session);
+    return acl("r", isReadable(table.relation().name()) ? "r" : "", catalog, session);
+  }
+
+  /// Returns whether everybody may read a system table.
+  static boolean isReadable(String table) {
+    return !SUPERUSERS_ONLY.contains(table);
   }
 
   static SqlArray ofSchemas(CatalogSnapshot catalog, SessionContext session) {

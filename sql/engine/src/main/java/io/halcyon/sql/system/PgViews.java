@@ -9,9 +9,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// What PostgreSQL has as views for people: `pg_tables` and its kin, and `pg_sequence`. Stateless.
 final class PgViews {
@@ -108,6 +106,7 @@ final class PgViews {
   }
 
   private static void sequence(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    SequenceInquiries inquiries = new SequenceInquiries(catalog, session);
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof SequenceDescriptor sequence) {
         var _ =
@@ -125,6 +124,7 @@ final class PgViews {
   }
 
   private static void sequences(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    SequenceInquiries inquiries = new SequenceInquiries(catalog, session);
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof SequenceDescriptor sequence) {
         var _ =
@@ -139,19 +139,8 @@ final class PgViews {
                 .set("increment_by", sequence.increment())
                 .set("cycle", sequence.cycle())
                 .set("cache_size", sequence.cache())
-                .set("last_value", lastValue(sequence, session));
+                .set("last_value", inquiries.visibleLastValue(sequence));
       }
     }
-  }
-
-  /// Returns null for a sequence that is unused, or that the reader may not look at.
-  private static @Nullable Long lastValue(SequenceDescriptor sequence, SessionContext session) {
-    SessionServices services = session.services();
-    if (!services.may(
-        null, SessionServices.Asked.SEQUENCE, (long) sequence.id(), "select, usage")) {
-      return null;
-    }
-    SessionServices.SequencePosition position = services.sequencePosition(sequence.id());
-    return position.called() ? position.last() : null;
   }
 }

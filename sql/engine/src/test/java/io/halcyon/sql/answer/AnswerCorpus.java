@@ -56,6 +56,7 @@ public final class AnswerCorpus {
           "exclusions",
           "materialized",
           "owners-code",
+          "inquiries",
           "domain",
           "temporary",
           "temporary-views",

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -12,6 +13,7 @@ import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Casts.Pathway;
 import io.halcyon.sql.function.CommonType;
+import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -173,15 +175,26 @@ final class Coercion {
         SqlState.CANNOT_COERCE, "cannot cast type %s to %s".formatted(from, to.type()), to.at());
   }
 
+  /// Returns whether it is in a view or in the body of an SQL function, whose author has named it.
+  private boolean isOfDefinition(BoundExpression.Constant constant) {
+    FunctionDescriptor function = session.services().runningFunction();
+    return constant.at().stored()
+        || (function != null && function.language() == FunctionDescriptor.Language.SQL);
+  }
+
   private BoundExpression literal(BoundExpression.Constant constant, SqlType target, int modifier) {
     int given = target.equals(Types.INTERVAL) ? modifier : -1;
     if (constant.value() == null) {
       return new BoundExpression.Constant(constant.at(), target, given, null);
     }
     try {
-      Object value = TextFormats.read(target, given, (String) constant.value(), session);
+      String text = (String) constant.value();
+      Object value =
+          Types.namesObjects(target) && !isOfDefinition(constant)
+              ? CheckedNames.read(target, given, text, session)
+              : TextFormats.read(target, given, text, session);
       var meant = new BoundExpression.Constant(constant.at(), target, given, value);
-      literals.accept((String) constant.value(), meant);
+      literals.accept(text, meant);
       return meant;
     } catch (SqlError error) {
       throw error.at(constant.at());

@@ -14,6 +14,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What names mean: the port through which the binder sees tables, types, functions and operators.
@@ -47,6 +48,16 @@ public interface Catalog {
   default ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
     return ColumnUse.UNCHECKED;
   }
+
+  /// Binds a query of a `WITH`, which needs privileges only if it is read.
+  ///
+  /// @param table stands for it, by identity
+  default <T> T inCommonTable(Object table, Supplier<T> binding) {
+    return binding.get();
+  }
+
+  /// Is told that what is being bound reads a query of a `WITH`.
+  default void readsCommonTable(Object table) {}
 
   /// Returns what a view demands of rows that are written through it.
   default CheckOption checkOption(long view) {

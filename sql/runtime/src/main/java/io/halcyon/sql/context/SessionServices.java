@@ -62,32 +62,10 @@ public interface SessionServices {
   /// Tells the client something that is no error, if the statement succeeds.
   default void notice(SqlError notice) {}
 
-  /// What a question about privileges is about.
-  enum Asked {
-    TABLE,
-    SEQUENCE,
-    SCHEMA,
-    DATABASE,
-    FUNCTION,
-    ROLE
-  }
-
-  /// Returns whether a role may do something.
+  /// Requires that a name may be qualified with a schema, if there is such a schema.
   ///
-  /// @param role name or OID; null for the session's
-  /// @param object name or OID
-  /// @param privileges separated by commas: one is enough
-  default boolean may(@Nullable Object role, Asked kind, Object object, String privileges) {
-    throw SqlError.unsupported("a question about privileges outside of a session");
-  }
-
-  /// As {@link #may}, of a column; null if the table has none of that number.
-  ///
-  /// @param column name or `attnum`; null for any
-  default @Nullable Boolean mayOnColumn(
-      @Nullable Object role, Object table, @Nullable Object column, String privileges) {
-    throw SqlError.unsupported("a question about privileges outside of a session");
-  }
+  /// @throws SqlError 42501 if the session's user lacks `USAGE` on it
+  default void requireUsage(String schema, SessionContext session) {}
 
   /// Returns `xmin` or `xmax` of a row, given its stored value.
   default long rowVersion(long table, Bytes stored, boolean xmax) {
@@ -449,11 +427,6 @@ public interface SessionServices {
 
   /// Returns the name of a schema; null if there is none.
   default @Nullable String schemaName(long oid) {
-    return null;
-  }
-
-  /// Returns the name of the sequence that belongs to a column; null if there is none.
-  default @Nullable String sequenceOf(long relation, String column) {
     return null;
   }
 

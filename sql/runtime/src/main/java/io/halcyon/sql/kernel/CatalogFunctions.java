@@ -2,7 +2,6 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.Measured;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -12,7 +11,7 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
-import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.SqlType;
@@ -109,7 +108,6 @@ final class CatalogFunctions {
     table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
 
-    table.oneIn("pg_sequence_last_value", CatalogFunctions::lastValue);
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
@@ -137,17 +135,6 @@ final class CatalogFunctions {
     return Arrays.stream(Extension.values())
         .<Object>map(each -> new Object[] {each.sqlName(), each.version(), each.comment()})
         .toList();
-  }
-
-  private static @Nullable Long lastValue(Long sequence, SessionContext session) {
-    SessionServices services = session.services();
-    SessionServices.SequencePosition position = services.sequencePosition(sequence);
-    if (!services.may(null, SessionServices.Asked.SEQUENCE, sequence, "select, usage")) {
-      throw new SqlError(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied for sequence " + services.relationName(sequence));
-    }
-    return position.called() ? position.last() : null;
   }
 
   private static String roleName(Long oid, SessionContext session) {
@@ -237,17 +224,6 @@ final class CatalogFunctions {
       SqlType target = Objects.requireNonNull(Types.find(type));
       table.any("to_" + type, (a, session) -> orNull(target, (String) of(a[0]), session));
     }
-    table.any(
-        "pg_get_serial_sequence",
-        (a, session) -> {
-          String name = (String) of(a[0]);
-          Long relation = session.services().relation(name);
-          if (relation == null) {
-            throw new SqlError(
-                SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(name));
-          }
-          return session.services().sequenceOf(relation, (String) of(a[1]));
-        });
   }
 
   /// Functions are strict where nothing else is said: none of their arguments is NULL.
@@ -258,9 +234,11 @@ final class CatalogFunctions {
   /// Returns null instead of failing where there is no such object.
   private static @Nullable Object orNull(SqlType type, String name, SessionContext session) {
     try {
-      return TextFormats.read(type, -1, name, session);
+      return CheckedNames.read(type, -1, name, session);
     } catch (SqlError e) {
-      if (e.sqlState().startsWith("42") || e.sqlState().equals(SqlState.INVALID_SCHEMA_NAME)) {
+      boolean denied = e.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE);
+      if ((e.sqlState().startsWith("42") && !denied)
+          || e.sqlState().equals(SqlState.INVALID_SCHEMA_NAME)) {
         return null;
       }
       throw e;

@@ -6,7 +6,7 @@ import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
-import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
@@ -38,7 +38,7 @@ final class SessionFunctions {
     table.any(
         "text_regclass",
         (a, session) ->
-            TextFormats.read(
+            CheckedNames.read(
                 Objects.requireNonNull(Types.find("regclass")), -1, (String) of(a[0]), session));
     table.any("pgsql_version", (_, _) -> "PostgreSQL 15.0 (Halcyon)");
     table.vectors("nextval_oid", SessionFunctions::nextValues);
@@ -79,7 +79,7 @@ final class SessionFunctions {
               session
                   .services()
                   .viewDefinition(
-                      (Long) TextFormats.read(Types.REGCLASS, -1, (String) of(a[0]), session),
+                      (Long) CheckedNames.read(Types.REGCLASS, -1, (String) of(a[0]), session),
                       session));
     }
     table.any(

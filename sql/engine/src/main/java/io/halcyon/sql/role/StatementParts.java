@@ -1,0 +1,70 @@
+package io.halcyon.sql.role;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Tells which parts of a statement can run: the statement itself, and each `WITH` query that a
+/// part reads which can run. Serves the binding of one statement.
+final class StatementParts {
+  private final Part root = new Part();
+  private final IdentityHashMap<Object, Part> commonTables = new IdentityHashMap<>(0);
+  private Part current = root;
+
+  static final class Part {
+    private final List<Part> reads = new ArrayList<>(0);
+  }
+
+  /// Something that was noted while a part was bound.
+  record Noted<T>(Part part, T value) {}
+
+  <T> Noted<T> note(T value) {
+    return new Noted<>(current, value);
+  }
+
+  <T> T inCommonTable(Object table, Supplier<T> binding) {
+    Part outer = current;
+    current = partOf(table);
+    try {
+      return binding.get();
+    } finally {
+      current = outer;
+    }
+  }
+
+  void readsCommonTable(Object table) {
+    current.reads.add(partOf(table));
+  }
+
+  private Part partOf(Object table) {
+    return commonTables.computeIfAbsent(table, _ -> new Part());
+  }
+
+  /// Returns what was noted in the parts that can run.
+  <T> List<T> running(List<Noted<T>> all) {
+    Set<Part> running = commonTables.isEmpty() ? Set.of(root) : reached();
+    List<T> values = new ArrayList<>(all.size());
+    for (Noted<T> each : all) {
+      if (running.contains(each.part())) {
+        values.add(each.value());
+      }
+    }
+    return values;
+  }
+
+  private Set<Part> reached() {
+    Set<Part> reached = new HashSet<>();
+    Deque<Part> left = new ArrayDeque<>(List.of(root));
+    for (Part part = left.poll(); part != null; part = left.poll()) {
+      if (reached.add(part)) {
+        left.addAll(part.reads);
+      }
+    }
+    return reached;
+  }
+}

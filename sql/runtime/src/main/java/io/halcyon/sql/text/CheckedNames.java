@@ -1,0 +1,35 @@
+package io.halcyon.sql.text;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.SqlType;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads values that a user gives, who needs `USAGE` on a schema to name an object in it. Names in
+/// stored definitions need none. Stateless.
+public final class CheckedNames {
+  /// The database and the schema before a name; its group is the schema.
+  private static final Pattern QUALIFIED =
+      Pattern.compile("(?:\\s*+((?:\"[^\"]*+\")++|[^\\s\".(]++)\\s*+\\.){1,2}");
+
+  private static final Set<String> IN_SCHEMAS =
+      Set.of("regclass", "regtype", "regproc", "regprocedure");
+
+  private CheckedNames() {}
+
+  /// As {@link TextFormats#read}.
+  ///
+  /// @throws SqlError 42501 if the text names an object in a schema that the user may not use
+  public static Object read(SqlType type, int modifier, String text, SessionContext session) {
+    if (IN_SCHEMAS.contains(type.name())) {
+      Matcher qualified = QUALIFIED.matcher(text);
+      if (qualified.lookingAt()) {
+        session.services().requireUsage(QuotedName.parts(qualified.group(1)).getFirst(), session);
+      }
+    }
+    return TextFormats.read(type, modifier, text, session);
+  }
+}
