@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
@@ -107,7 +108,12 @@ final class CachedStatement implements Prepared {
   @Override
   public Routine procedure() {
     BoundQuery arguments = ((PreparedStatement.OfQuery) latest.meaning()).query();
-    return latest.catalog().routines().of(BoundCall.procedure(arguments));
+    List<SqlType> types = Lists.map(arguments.columns(), OutputColumn::type);
+    return latest
+        .catalog()
+        .routines()
+        .of(BoundCall.procedure(arguments))
+        .taking(types.subList(1, types.size()));
   }
 
   @Override

@@ -39,11 +39,13 @@ public sealed interface Step {
   ///   fields; null for a `record`, which has those of what is put into it
   /// @param type as it is written, which may be the name of a table
   /// @param row whether it has fields
+  /// @param collated whether `COLLATE` or `%TYPE` gives it a collation
   record Declaration(
       String name,
       @Nullable String shape,
       String type,
       boolean row,
+      boolean collated,
       boolean constant,
       boolean notNull,
       @Nullable String initial)

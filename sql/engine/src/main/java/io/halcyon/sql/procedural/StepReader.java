@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads declarations, and the statements of PL/pgSQL that have no others in them.
 record StepReader(Words words) {
+  private static final Pattern COLLATE = Pattern.compile("(?i)\\bcollate\\b");
+
   private static final Set<String> RAISE_OPTIONS =
       Set.of(
           "message",
@@ -44,7 +47,9 @@ record StepReader(Words words) {
                 .toArray(String[]::new));
     boolean row = type.equalsIgnoreCase("record");
     String shape = row ? null : "SELECT NULL::" + type;
+    boolean collated = COLLATE.matcher(type).find();
     if (words.accept("%")) {
+      collated = true;
       row = words.accept("rowtype");
       if (!row) {
         words.expect("type");
@@ -56,7 +61,7 @@ record StepReader(Words words) {
       words.expect("null");
     }
     String initial = words.accept(":=", "=", "default") ? words.upTo(ends) : null;
-    return new Step.Declaration(name, shape, type, row, constant, notNull, initial);
+    return new Step.Declaration(name, shape, type, row, collated, constant, notNull, initial);
   }
 
   private static String columnOrVariable(List<String> name) {

@@ -91,7 +91,9 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     Variables.Single single =
         new Variables.Single(
             new OutputColumn(
-                declaration.name(), variables.local(column.type()), column.modifier()));
+                declaration.name(),
+                declaration.collated() ? column.type() : variables.local(column.type()),
+                column.modifier()));
     variables.declare(declaration.name(), single);
     single.notNull = declaration.notNull();
     queries.assign(single, value);

@@ -9,6 +9,7 @@ import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -123,10 +124,26 @@ final class BlockQueries {
     return value == null ? null : TextFormats.write(typed.type(), value, session.context());
   }
 
+  /// Evaluates an expression whose value is passed on without its collation: it has that of its
+  /// type.
+  Typed parameter(String expression) {
+    Typed given = value(expression);
+    SqlType type = given.type();
+    if (type.domain() == null && !(type.isArray() && Types.elementOf(type).domain() != null)) {
+      return new Typed(type.collated(null), given.value());
+    }
+    SqlType declared =
+        session.consult(context -> {
+          CatalogView seen = context.services().seen();
+          return seen == null ? type : seen.snapshot().type(type.declaredOid());
+        });
+    return new Typed(type.collated(declared.collation()), given.value());
+  }
+
   /// Runs SQL to its end; of several statements the last counts.
   Result run(Step.Source source) {
     List<Statement> statements = statements(source);
-    List<Typed> using = source.using().stream().map(this::value).toList();
+    List<Typed> using = Lists.map(source.using(), this::parameter);
     Result result = Result.NONE;
     for (Statement statement : statements) {
       result = run(statement, using, !source.dynamic());
@@ -164,7 +181,7 @@ final class BlockQueries {
               ? "cannot open EXECUTE query as cursor"
               : "cannot open a statement that returns no rows as cursor");
     }
-    List<Typed> using = source.using().stream().map(this::value).toList();
+    List<Typed> using = Lists.map(source.using(), this::parameter);
     long before = variables.boundBytes();
     Rows rows = open(query, using, made == null);
     long given = using.stream().mapToLong(each -> Footprint.ofOne(each.value())).sum();

@@ -256,8 +256,8 @@ final class BlockRunner {
   private List<LocatedStep> chosen(Step.Choice choice) {
     String form = "%s";
     if (choice.operand() != null) {
-      Typed operand = queries.value(choice.operand());
-      var _ = variables.declare(OPERAND, operand.type(), operand.value());
+      Typed operand = queries.parameter(choice.operand());
+      var _ = variables.declare(OPERAND, variables.local(operand.type()), operand.value());
       form = QuotedName.of(OPERAND) + " IN (%s)";
     }
     for (Step.Branch branch : choice.branches()) {

@@ -62,7 +62,6 @@ final class FunctionRunner {
             routine.descriptor(),
             function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
     this.variables = new Variables(memory, body.block() == null);
-    variables.collateLike(routine.parameters());
     this.queries = new BlockQueries(host, variables, body.statements());
   }
 
@@ -144,6 +143,9 @@ final class FunctionRunner {
     for (int i = 0; i < routine.parameters().size(); i++) {
       FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
       OutputColumn column = routine.parameters().get(i);
+      if (mode.takes() && column.type().collatable()) {
+        variables.collateLike(column.type());
+      }
       Variables.Variable variable =
           column.type().isRow()
               ? Variables.Composite.of(column.type())

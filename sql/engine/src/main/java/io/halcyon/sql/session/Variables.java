@@ -11,7 +11,6 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.BlockQueries.Typed;
-import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -40,7 +39,7 @@ final class Variables {
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
   private long boundBytes;
-  private @Nullable Collation ofCall;
+  private @Nullable SqlType ofCall;
 
   /// Those of one block or loop.
   private record Level(
@@ -137,21 +136,16 @@ final class Variables {
     this.memory = memory;
   }
 
-  /// Makes the collation of a function's parameters the default of its local variables.
-  void collateLike(List<OutputColumn> parameters) {
-    for (OutputColumn parameter : parameters) {
-      if (parameter.type().collation() != null) {
-        ofCall = parameter.type().collation();
-      }
-    }
+  /// Makes the collation of a function's call the default of its local variables.
+  ///
+  /// @param input the type of a parameter that takes a value and can have a collation
+  void collateLike(SqlType input) {
+    ofCall = input;
   }
 
-  /// Returns the type of a local variable that is declared as one.
+  /// Returns the type of a local variable whose declaration gives it no collation.
   SqlType local(SqlType declared) {
-    Collation own = declared.collation();
-    return ofCall != null && (own == null || own.oid() == Collation.DEFAULT_OID)
-        ? declared.collated(ofCall)
-        : declared;
+    return ofCall == null ? declared : declared.collated(ofCall.collation());
   }
 
   /// Lets a name that is a column's mean that from now on.

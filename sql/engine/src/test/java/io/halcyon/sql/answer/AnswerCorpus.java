@@ -118,6 +118,7 @@ public final class AnswerCorpus {
           "search",
           "citext",
           "collations",
+          "collation-derivation",
           "hstore",
           "text-extensions",
           "cursors",

@@ -209,7 +209,7 @@ final class AggregateBinder {
           ordered ? aggregated.get(i) : expressions.bind(items.get(i).expression());
       int argument = ordered ? -1 : written.indexOf(expression);
       expression = argument < 0 ? expression : aggregated.get(argument);
-      keys.add(SortKeys.of(items.get(i), expression, context.coercion));
+      keys.add(SortKeys.of(items.get(i), expression, context));
     }
     return List.copyOf(keys);
   }
@@ -226,7 +226,13 @@ final class AggregateBinder {
       }
     }
     for (int i = 0; i < order.size(); i++) {
-      if (!aggregated.contains(order.get(i).expression())) {
+      BoundExpression key = order.get(i).expression();
+      if (call.arguments().orderBy().get(i).using() != null
+          && key instanceof BoundExpression.Relabel relabel
+          && aggregated.contains(relabel.operand())) {
+        continue;
+      }
+      if (!aggregated.contains(key)) {
         throw new SqlError(
             SqlState.INVALID_COLUMN_REFERENCE,
             "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list",

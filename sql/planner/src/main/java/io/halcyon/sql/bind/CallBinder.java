@@ -354,7 +354,11 @@ final class CallBinder {
     Polymorphism.Solution solution = (Polymorphism.Solution) outcome;
     List<BoundExpression> converted = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
-      converted.add(coercion.implicit(values.get(i), solution.arguments().get(i)));
+      BoundExpression value = coercion.implicit(values.get(i), solution.arguments().get(i));
+      converted.add(
+          choice.arguments().get(i).collation() == null || choice.order()[i] < 0
+              ? value
+              : Collations.asArgument(value, choice.arguments().get(i)));
     }
     if (choice.expanded() && !Types.ANY.equals(choice.function().variadicElement())) {
       converted = gathered(choice.function(), converted, at);
@@ -380,7 +384,9 @@ final class CallBinder {
   private BoundExpression defaultOf(Function function, int index) {
     int first = function.arguments().size() - function.defaults().size();
     String sql = function.defaults().get(index - first);
-    return expressions.bind(new Parser(ParserConfig.DEFAULT).expression(sql));
+    BoundExpression value = expressions.bind(new Parser(ParserConfig.DEFAULT).expression(sql));
+    // Only the arguments that are written decide the collation of a call.
+    return Collations.apply(value, null);
   }
 
   /// Makes an array of the variadic arguments.

@@ -67,11 +67,13 @@ public record Collations(Catalog catalog) {
     return result.collatable() ? orDefault(result.collated(common(operands))) : result;
   }
 
-  /// Returns the type of a call's result. A domain that it is declared as keeps its own collation.
+  /// Returns the type of a call's result. It has the collation of the domain that it is declared as
+  /// only if no argument can have one.
   SqlType result(Function function, SqlType result, List<BoundExpression> arguments) {
-    return strength(function.result().collation()).exceeds(Strength.DEFAULT)
-        ? result
-        : derived(result, arguments);
+    boolean ofDomain =
+        strength(function.result().collation()).exceeds(Strength.DEFAULT)
+            && !Lists.any(arguments, each -> each.type().collatable());
+    return ofDomain ? result : derived(result, arguments);
   }
 
   /// Returns the arguments of a call, with one collation if the function depends on that.
@@ -80,7 +82,7 @@ public record Collations(Catalog catalog) {
     if (function.kind() == Function.Kind.HYPOTHETICAL_SET_AGGREGATE) {
       return arguments;
     }
-    Collation common = common(arguments);
+    Collation common = ofCall(arguments);
     if (common == null) {
       return arguments;
     }
@@ -96,26 +98,60 @@ public record Collations(Catalog catalog) {
         : Lists.map(arguments, each -> apply(each, common));
   }
 
+  /// Returns an argument with the collation that the cast to its parameter's domain gives it.
+  static BoundExpression asArgument(BoundExpression value, SqlType parameter) {
+    return value.type().domain() != null && parameter.declaredOid() == value.type().declaredOid()
+        ? value
+        : apply(value, ofDomain(parameter, value.type()).collation());
+  }
+
+  private @Nullable Collation ofCall(List<BoundExpression> arguments) {
+    if (!Lists.any(arguments, Collations::lacksCollation)) {
+      return common(arguments);
+    }
+    return Lists.any(arguments, each -> each.type().collatable() && !lacksCollation(each))
+        ? Objects.requireNonNullElse(common(arguments), Collation.DEFAULT)
+        : Collation.INDETERMINATE;
+  }
+
+  /// A conflict does not leave its subquery: the column has no collation, and yields to any other.
+  private static boolean lacksCollation(BoundExpression value) {
+    return value instanceof BoundExpression.Column
+        && Collation.INDETERMINATE.equals(value.type().collation());
+  }
+
   private @Nullable Collation common(List<BoundExpression> operands) {
     Collation common = null;
+    BoundExpression name = null;
     for (BoundExpression operand : operands) {
-      Collation next = operand.type().collation();
-      if (next == null && operand.type().equals(Types.NAME) && catalog.defaultCollation() != null) {
-        next = Collation.C;
-      }
-      if (strength(next).exceeds(strength(common))) {
-        common = next;
-      } else if (next != null
-          && common != null
-          && strength(next) == strength(common)
-          && !Collation.sameOrder(common, next)) {
-        if (next.explicit()) {
-          throw mismatch(common, next).at(operand.at());
-        }
-        common = Collation.INDETERMINATE;
+      Collation own = operand.type().collation();
+      if (own == null && operand.type().equals(Types.NAME)) {
+        name = operand;
+      } else if (own != null && !lacksCollation(operand)) {
+        common = merged(common, own, operand);
       }
     }
-    return common;
+    // A name has the collation "C", which its type leaves out where all texts are in that order.
+    boolean nameCounts =
+        name != null
+            && (catalog.defaultCollation() != null || (common != null && !name.at().stored()));
+    return name != null && nameCounts ? merged(common, Collation.C, name) : common;
+  }
+
+  private Collation merged(@Nullable Collation known, Collation next, BoundExpression operand) {
+    if (known == null || strength(next).exceeds(strength(known))) {
+      return next;
+    }
+    // Release 0.2.0 accepted different collations of one order, and stored such expressions.
+    boolean same =
+        operand.at().stored() ? Collation.sameOrder(known, next) : known.oid() == next.oid();
+    if (same || strength(known).exceeds(strength(next))) {
+      return known;
+    }
+    if (next.explicit()) {
+      throw mismatch(known, next).at(operand.at());
+    }
+    return Collation.INDETERMINATE;
   }
 
   /// Which collation prevails among operands: the greatest.

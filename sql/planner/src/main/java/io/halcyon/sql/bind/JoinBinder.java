@@ -11,6 +11,7 @@ import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -119,15 +120,7 @@ record JoinBinder(
       SqlType common = context.coercion.commonType(both, "JOIN/USING");
       conditions.add(
           context.operators.call(OperatorName.of("="), both.getFirst(), both.getLast(), join.at()));
-      List<BoundExpression> same = context.coercion.allToCommon(both, common, "JOIN/USING");
-      BoundExpression one =
-          switch (kind) {
-            case INNER, LEFT -> same.getFirst();
-            case RIGHT -> same.getLast();
-            case FULL ->
-                new BoundExpression.Coalesce(
-                    join.at(), common, Coercion.commonModifier(same), same);
-          };
+      BoundExpression one = merged(kind, both.getFirst(), both.getLast(), common);
       scope.merge(conditions.size() - 1, leftColumn, rightColumn, one);
     }
     if (join.using() != null && join.using().alias() != null) {
@@ -138,6 +131,30 @@ record JoinBinder(
       case 1 -> conditions.getFirst();
       default -> new BoundExpression.And(join.at(), List.copyOf(conditions));
     };
+  }
+
+  /// Returns the column that `USING` makes of two. Unless the join is full, it is one of them, with
+  /// that one's collation.
+  private BoundExpression merged(
+      Kind kind, BoundExpression left, BoundExpression right, SqlType common) {
+    Coercion coercion = context.coercion;
+    List<BoundExpression> both = coercion.allToCommon(List.of(left, right), common, "JOIN/USING");
+    int modifier = Coercion.commonModifier(both);
+    return switch (kind) {
+      case LEFT -> coercion.implicit(left, common);
+      case RIGHT -> coercion.implicit(right, common);
+      case FULL -> new BoundExpression.Coalesce(join.at(), common, modifier, both);
+      case INNER -> {
+        // PostgreSQL prefers the side that needs no conversion, which shows only in these cases.
+        boolean differ = !left.type().collatesLike(right.type()) || common.equals(Types.NUMERIC);
+        boolean onlyRightFits = !fits(left, common, modifier) && fits(right, common, modifier);
+        yield coercion.implicit(differ && onlyRightFits ? right : left, common);
+      }
+    };
+  }
+
+  private static boolean fits(BoundExpression column, SqlType type, int modifier) {
+    return column.type().equals(type) && column.modifier() == modifier;
   }
 
   private Scope.Named named(String name, List<Scope.Named> columns, String side) {

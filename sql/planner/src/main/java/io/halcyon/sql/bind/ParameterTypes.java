@@ -44,7 +44,8 @@ final class ParameterTypes {
   void decide(int number, SqlType type, Position at) {
     @Nullable SqlType known = types.get(number - 1);
     if (known == null || known.equals(Types.UNKNOWN)) {
-      types.set(number - 1, type);
+      // The collation of the place that decides the type does not apply in other places.
+      types.set(number - 1, type.collated(null));
     } else if (!known.equals(type)) {
       throw new SqlError(
               SqlState.AMBIGUOUS_PARAMETER,

@@ -190,8 +190,11 @@ public final class QueryBinder {
     for (int i = 0; i < columns.size(); i++) {
       OutputColumn column = bound.columns().get(i);
       expressions.add(
-          new BoundExpression.Column(
-              definition.at(), column.type(), column.modifier(), 0, i, "", column.name()));
+          // A view keeps the collations that were derived when it was created.
+          BoundExpression.Relabel.collatingLike(
+              columns.get(i).type(),
+              new BoundExpression.Column(
+                  definition.at(), column.type(), column.modifier(), 0, i, "", column.name())));
     }
     BoundQuery rows = context.catalog.isBarrier(id) ? new BoundQuery.Barrier(bound) : bound;
     return new BoundQuery.Project(rows, columns, expressions);
@@ -223,9 +226,8 @@ public final class QueryBinder {
       List<SortKey> keys =
           Lists.map(
               query.orderBy(),
-              item ->
-                  SortKeys.of(item, orderKey(item.expression(), rows, scope), context.coercion));
-      sorted = new BoundQuery.Sort(rows, keys, rows.columns());
+              item -> SortKeys.of(item, orderKey(item.expression(), rows, scope), context));
+      sorted = SortKeys.sort(rows, keys, rows.columns());
     }
     return query.limit() == null ? sorted : limit(sorted, query.limit(), new Scope(outer));
   }

@@ -70,7 +70,7 @@ final class SelectBinder {
         select.having() == null
             ? null
             : expressions(Clause.HAVING).condition(select.having(), "HAVING");
-    List<SortKey> order = order(query.orderBy(), list);
+    List<Ordering> order = order(query.orderBy(), list);
     GroupingSetBinder.Bound groups =
         select.groupBy() == null
             ? null
@@ -96,7 +96,7 @@ final class SelectBinder {
     if (distinct || sort.isEmpty()) {
       rows = new SetCalls(step.rows()).project(list.columns(), step.columns());
       rows = distinct ? new BoundQuery.Distinct(rows) : rows;
-      rows = sort.isEmpty() ? rows : new BoundQuery.Sort(rows, sort, list.columns());
+      rows = sort.isEmpty() ? rows : SortKeys.sort(rows, sort, list.columns());
     } else {
       SortedSelect sorted =
           new SortedSelect(step.rows(), list.columns(), step.columns(), visible, sort, distinctOn);
@@ -117,7 +117,7 @@ final class SelectBinder {
   /// Binds a query without groups over what the scope has already, not over its `FROM`.
   Parts parts(Query query, Query.Select select) {
     SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
-    order(query.orderBy(), list).forEach(key -> list.place(key.expression()));
+    order(query.orderBy(), list).forEach(item -> list.place(item.value()));
     list.resolveUnknowns(unknowns);
     Expression where = select.where();
     return new Parts(
@@ -126,8 +126,9 @@ final class SelectBinder {
   }
 
   /// Makes a key a column of the list, and adds it to the keys by column unless it is there.
-  private static void place(SortKey key, SelectList list, Map<Integer, SortKey> keys) {
-    BoundExpression value = key.expression();
+  private static void place(Ordering item, SelectList list, Map<Integer, SortKey> keys) {
+    BoundExpression value = item.value();
+    SortKey key = item.key();
     int index = list.place(value);
     BoundExpression column =
         new BoundExpression.Column(
@@ -138,7 +139,8 @@ final class SelectBinder {
             index,
             "",
             list.columns().get(index).name());
-    keys.putIfAbsent(index, new SortKey(column, key.descending(), key.nullsFirst()));
+    BoundExpression sorted = BoundExpression.Relabel.collatingLike(key.expression().type(), column);
+    keys.putIfAbsent(index, new SortKey(sorted, key.descending(), key.nullsFirst()));
   }
 
   /// Returns the columns of `DISTINCT ON`, and adds them to the sort keys: rows that are equal in
@@ -158,7 +160,7 @@ final class SelectBinder {
             "SELECT DISTINCT ON expressions must match initial ORDER BY expressions",
             written.get(i).at());
       }
-      place(new SortKey(on.get(i), false, false), list, keys);
+      place(new Ordering(on.get(i), new SortKey(on.get(i), false, false)), list, keys);
     }
     return columns.stream().distinct().toList();
   }
@@ -178,13 +180,18 @@ final class SelectBinder {
     return new ExpressionBinder(context, scope, clause, queries, allowed ? windows : null);
   }
 
-  private List<SortKey> order(List<SortItem> items, SelectList list) {
-    List<SortKey> keys = new ArrayList<>();
+  /// An item of `ORDER BY`.
+  ///
+  /// @param key sorts by `value`, in another collation if the item's operator says so
+  private record Ordering(BoundExpression value, SortKey key) {}
+
+  private List<Ordering> order(List<SortItem> items, SelectList list) {
+    List<Ordering> order = new ArrayList<>();
     for (SortItem item : items) {
-      BoundExpression key = typed(key(item.expression(), Clause.ORDER_BY, list), list);
-      keys.add(SortKeys.of(item, key, context.coercion));
+      BoundExpression value = typed(key(item.expression(), Clause.ORDER_BY, list), list);
+      order.add(new Ordering(value, SortKeys.of(item, value, context)));
     }
-    return keys;
+    return order;
   }
 
   /// Returns what a key of `ORDER BY`, `GROUP BY` or `DISTINCT ON` means: an output column by name
@@ -232,14 +239,14 @@ final class SelectBinder {
     return key;
   }
 
-  private static void requireDistinctOrder(SelectList list, List<SortKey> order) {
+  private static void requireDistinctOrder(SelectList list, List<Ordering> order) {
     list.expressions().forEach(SortKeys::requireEquality);
-    for (SortKey key : order) {
-      if (list.indexOf(key.expression()) < 0) {
+    for (Ordering item : order) {
+      if (list.indexOf(item.value()) < 0) {
         throw new SqlError(
             SqlState.INVALID_COLUMN_REFERENCE,
             "for SELECT DISTINCT, ORDER BY expressions must appear in select list",
-            BoundTrees.start(key.expression()));
+            BoundTrees.start(item.value()));
       }
     }
   }

@@ -98,11 +98,11 @@ final class SetBinder {
         List<BoundExpression> literals = new ArrayList<>(expressions);
         for (int i = 0; i < columns.size(); i++) {
           if (own.get(i).type().equals(Types.UNKNOWN)) {
-            literals.set(
-                i,
-                Collations.apply(
-                    context.coercion.implicit(expressions.get(i), columns.get(i).type()),
-                    columns.get(i).type().collation()));
+            SqlType type = columns.get(i).type();
+            BoundExpression literal = context.coercion.implicit(expressions.get(i), type);
+            // A literal that has the collation already may have it explicitly.
+            boolean has = literal.type().collationOid() == type.collationOid();
+            literals.set(i, has ? literal : Collations.apply(literal, type.collation()));
           }
         }
         yield new BoundQuery.Project(input, typed(own, columns), List.copyOf(literals));

@@ -22,7 +22,7 @@ import java.util.List;
 ///
 /// @param input the rows after grouping and windows
 /// @param expressions of all columns, over `input`; the first `visible` are the result
-/// @param keys whose expressions are columns of the list
+/// @param keys whose expressions are columns of the list, possibly in another collation
 /// @param distinctOn indexes of columns; empty for none
 record SortedSelect(
     BoundQuery input,
@@ -36,17 +36,16 @@ record SortedSelect(
     BoundQuery all = new SetCalls(input).project(columns, expressions);
     List<OutputColumn> shown = columns.subList(0, visible);
     if (distinctOn.isEmpty()) {
-      return new BoundQuery.Sort(all, keys, shown);
+      return SortKeys.sort(all, keys, shown);
     }
-    BoundQuery first =
-        new BoundQuery.DistinctOn(new BoundQuery.Sort(all, keys, columns), distinctOn);
+    BoundQuery first = new BoundQuery.DistinctOn(SortKeys.sort(all, keys, columns), distinctOn);
     return new BoundQuery.Project(first, shown, references(first).subList(0, visible));
   }
 
   /// Returns the rows, with each column evaluated when it is due.
   BoundQuery rows() {
     BitSet sorted = new BitSet();
-    keys.forEach(key -> sorted.set(((BoundExpression.Column) key.expression()).index()));
+    keys.forEach(key -> sorted.set(column(key.expression()).index()));
     boolean setsFirst = sorted.stream().anyMatch(i -> SetCalls.occurIn(expressions.get(i)));
     BitSet late = new BitSet();
     boolean needed = false;
@@ -84,7 +83,7 @@ record SortedSelect(
             key ->
                 new SortKey(
                     BoundTrees.shift(key.expression(), width), key.descending(), key.nullsFirst()));
-    BoundQuery rows = new BoundQuery.Sort(new SetCalls(input).project(all, before), order, all);
+    BoundQuery rows = SortKeys.sort(new SetCalls(input).project(all, before), order, all);
     if (!distinctOn.isEmpty()) {
       rows = new BoundQuery.DistinctOn(rows, Lists.map(distinctOn, i -> width + i));
     }
@@ -93,7 +92,13 @@ record SortedSelect(
     return new SetCalls(rows).project(columns.subList(0, visible), after);
   }
 
-  private static List<BoundExpression> references(BoundQuery query) {
+  private static BoundExpression.Column column(BoundExpression key) {
+    return key instanceof BoundExpression.Relabel relabel
+        ? column(relabel.operand())
+        : (BoundExpression.Column) key;
+  }
+
+  static List<BoundExpression> references(BoundQuery query) {
     List<BoundExpression> all = new ArrayList<>();
     for (OutputColumn column : query.columns()) {
       all.add(

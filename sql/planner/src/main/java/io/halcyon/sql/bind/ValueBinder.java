@@ -11,6 +11,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.CollationUse;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -42,14 +43,17 @@ final class ValueBinder {
         operand = coercion.implicit(operand, Types.TEXT);
       }
       placeholder =
-          new BoundExpression.Placeholder(at, operand.type(), operand.modifier(), Coercion.SLOT);
+          new BoundExpression.Placeholder(
+              at, operand.type().implicitlyCollated(), operand.modifier(), Coercion.SLOT);
     }
     List<BoundExpression> conditions = new ArrayList<>();
     List<BoundExpression> results = new ArrayList<>();
     for (Expression.When when : expression.whens()) {
       BoundExpression condition = expressions.bind(when.condition());
       if (placeholder != null) {
-        condition = context.operators.call(OperatorName.of("="), placeholder, condition, when.at());
+        condition =
+            context.operators.call(
+                OperatorName.of("="), placeholder, yielding(condition, operand), when.at());
       }
       conditions.add(coercion.condition(condition, "CASE/WHEN"));
       results.add(expressions.bind(when.result()));
@@ -72,6 +76,21 @@ final class ValueBinder {
     int modifier = Coercion.commonModifier(branches);
     return new BoundExpression.Case(
         at, common, modifier, operand, Coercion.SLOT, List.copyOf(whens), otherwise);
+  }
+
+  /// Returns the value of a `WHEN`. In expressions stored by release 0.2.0 its implicit collation
+  /// may differ from an explicit one of the operand, which then prevails.
+  private static BoundExpression yielding(
+      BoundExpression value, @Nullable BoundExpression operand) {
+    Collation given = operand == null ? null : operand.type().collation();
+    Collation own = value.type().collation();
+    return value.at().stored()
+            && given != null
+            && given.explicit()
+            && own != null
+            && !own.explicit()
+        ? Collations.apply(value, given)
+        : value;
   }
 
   /// Binds `ARRAY[…]`.

@@ -173,7 +173,7 @@ final class WindowBinder {
     List<SortKey> order = new ArrayList<>();
     for (SortItem item : written.orderBy()) {
       BoundExpression key = expressions(Clause.WINDOW).bind(item.expression());
-      SortKey made = SortKeys.of(item, key, context.coercion);
+      SortKey made = SortKeys.of(item, key, context);
       if (order.stream().noneMatch(known -> known.expression().equals(made.expression()))) {
         order.add(made);
       }

@@ -273,7 +273,7 @@ final class WithBinder {
   }
 
   /// Requires that what the step gives does not change the types of the start.
-  private static void requireSame(
+  private void requireSame(
       String table, List<OutputColumn> columns, List<OutputColumn> overall, BoundQuery start) {
     for (int i = 0; i < columns.size(); i++) {
       OutputColumn first = columns.get(i);
@@ -291,15 +291,24 @@ final class WithBinder {
                 BoundTrees.start(SetBinder.cell(start, i, new Position(0))))
             .withHint("Cast the output of the non-recursive term to the correct type.");
       }
-      if (!first.type().collatesLike(all.type())) {
+      Position at = BoundTrees.start(SetBinder.cell(start, i, new Position(0)));
+      int own = first.type().collationOid();
+      int common = all.type().collationOid();
+      // Release 0.2.0 accepted different collations of one order, and stored such queries.
+      if (at.stored() ? !first.type().collatesLike(all.type()) : own != common) {
         throw new SqlError(
                 SqlState.COLLATION_MISMATCH,
-                "recursive query \"%s\" column %d has another collation in its non-recursive term than overall"
-                    .formatted(table, i + 1),
-                BoundTrees.start(SetBinder.cell(start, i, new Position(0))))
+                ("recursive query \"%s\" column %d has collation \"%s\" in non-recursive term"
+                        + " but collation \"%s\" overall")
+                    .formatted(table, i + 1, collationName(own), collationName(common)),
+                at)
             .withHint("Use the COLLATE clause to set the collation of the non-recursive term.");
       }
     }
+  }
+
+  private String collationName(int oid) {
+    return oid == 0 ? "(null)" : context.catalog.collationName(oid);
   }
 
   private static List<OutputColumn> named(List<OutputColumn> columns, Query.CommonTable table) {

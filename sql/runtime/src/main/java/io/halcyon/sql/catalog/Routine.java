@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -60,10 +61,11 @@ public record Routine(
         : column;
   }
 
-  /// Parameters take the collation of the call, which the binder has given to all its arguments.
+  /// Parameters take the collation of the call, which the binder has given to all its arguments. If
+  /// the arguments conflict, the parameters keep those of their types.
   private static OutputColumn collated(OutputColumn parameter, List<SqlType> given) {
     for (SqlType type : given) {
-      if (type.collation() != null) {
+      if (type.collation() != null && !type.collation().equals(Collation.INDETERMINATE)) {
         return new OutputColumn(
             parameter.name(), parameter.type().collated(type.collation()), parameter.modifier());
       }

@@ -48,7 +48,7 @@ public final class RowTypes {
       for (int i = 0; i < view.columns().size(); i++) {
         fields.add(
             new TypeDetails.Field(
-                view.columns().get(i), catalog.type(view.types().get(i)), view.modifiers().get(i)));
+                view.columns().get(i), view.typeOf(i, catalog), view.modifiers().get(i)));
       }
     }
     return withoutFields(object).withFields(fields);
