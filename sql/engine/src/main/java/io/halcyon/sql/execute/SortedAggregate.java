@@ -5,6 +5,8 @@ import io.halcyon.sql.aggregate.Accumulator;
 import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.aggregate.OrderedSets;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -26,6 +28,9 @@ final class SortedAggregate implements AutoCloseable {
   private final EvaluationContext context;
   private final int filter;
   private final List<SortKey> arguments;
+  // The direct arguments as columns, if they use grouping keys; otherwise empty.
+  private final List<SortKey> directColumns;
+  private final @Nullable Object[] direct;
   private final @Nullable Neighbours distinct;
   private final boolean skipsNulls;
   private final OperatorMemory memory;
@@ -48,6 +53,15 @@ final class SortedAggregate implements AutoCloseable {
     this.filter = filter;
     this.memory = memory;
     this.arguments = Lists.map(aggregate.arguments(), each -> rows.column(each, filter));
+    boolean ofKeys =
+        Lists.any(
+            aggregate.direct(),
+            each -> !OuterReferences.columns(BoundTrees.raise(each, 1)).isEmpty());
+    this.directColumns =
+        ofKeys
+            ? Lists.map(aggregate.direct(), each -> rows.column(each, Batch.NO_COLUMN))
+            : List.of();
+    this.direct = new @Nullable Object[aggregate.direct().size()];
     this.distinct = aggregate.distinct() ? new Neighbours(arguments) : null;
     boolean ofSet = aggregate.function().kind() != Function.Kind.AGGREGATE;
     this.set = ofSet ? new PagedSpool(types(aggregate.arguments()), memory.another()) : null;
@@ -73,6 +87,9 @@ final class SortedAggregate implements AutoCloseable {
 
   /// Takes in the next rows of the group under way.
   void add(Batch rows, int from, int to) {
+    for (int i = 0; i < directColumns.size() && from < to; i++) {
+      direct[i] = rows.columns().get(RowOrder.column(directColumns.get(i))).get(from);
+    }
     Vector first = skipsNulls ? rows.columns().get(RowOrder.column(arguments.getFirst())) : null;
     int[] chosen = rows.passing(filter, from, to);
     int count = 0;
@@ -115,8 +132,7 @@ final class SortedAggregate implements AutoCloseable {
   }
 
   private Aggregates.Call call() {
-    @Nullable Object[] direct = new @Nullable Object[aggregate.direct().size()];
-    for (int i = 0; i < direct.length; i++) {
+    for (int i = 0; i < direct.length && directColumns.isEmpty(); i++) {
       direct[i] = CompiledExpression.value(aggregate.direct().get(i), context);
     }
     return new Aggregates.Call(

@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 /// determined.
 final class Grammar {
   /// All that there are.
-  static final List<String> NAMES = List.of("scopes", "effects", "overloads", "lists");
+  static final List<String> NAMES =
+      List.of("scopes", "effects", "overloads", "lists", "groups", "collations");
 
   private static final Pattern RULE = Pattern.compile("<([a-z-]+)(\\*?)>");
   private static final int REPEATS_MAX = 400;

@@ -6,8 +6,8 @@ import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.InnerRewriting;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds calls of aggregates (PostgreSQL's manual, 4.2.7).
 final class AggregateBinder {
+  private static final int GROUPING_ARGUMENTS_MAX = 31;
+
   private final ExpressionBinder expressions;
   private final BindContext context;
 
@@ -67,14 +69,35 @@ final class AggregateBinder {
             order,
             distinct,
             filter);
-    int levels = levelsUp(aggregate);
-    List<BoundExpression> evaluated = new ArrayList<>(values);
-    order.forEach(key -> evaluated.add(key.expression()));
-    requireAllowed(call, evaluated, levels);
-    return levels == 0
-        ? aggregate
+    List<BoundExpression> perRow = new ArrayList<>(aggregated);
+    order.forEach(key -> perRow.add(key.expression()));
+    if (filter != null) {
+      perRow.add(filter);
+    }
+    int levels = AggregateLevels.of(perRow, aggregate.direct());
+    requireAllowed("aggregate functions", levels, call.at());
+    requireScalar(aggregate.direct());
+    requireScalar(perRow);
+    return atLevel(aggregate, levels);
+  }
+
+  /// Binds `GROUPING(…)`, which belongs to a query by the same rules as an aggregate.
+  BoundExpression grouping(Expression.SpecialCall call) {
+    if (call.arguments().size() > GROUPING_ARGUMENTS_MAX) {
+      throw new SqlError(
+          SqlState.TOO_MANY_ARGUMENTS, "GROUPING must have fewer than 32 arguments", call.at());
+    }
+    List<BoundExpression> keys = expressions.bindAll(call.arguments());
+    int levels = AggregateLevels.of(keys, List.of());
+    requireAllowed("grouping operations", levels, call.at());
+    return atLevel(new BoundExpression.GroupingCall(call.at(), keys), levels);
+  }
+
+  private static BoundExpression atLevel(BoundExpression call, int levelsUp) {
+    return levelsUp == 0
+        ? call
         : new BoundExpression.OuterAggregate(
-            call.at(), levels, (BoundExpression.Aggregate) BoundTrees.raise(aggregate, -levels));
+            call.at(), levelsUp, BoundTrees.raise(call, -levelsUp));
   }
 
   /// Brings each value of a hypothetical row and the key that it is compared with to one type.
@@ -96,34 +119,6 @@ final class AggregateBinder {
       unified.set(i, pair.getLast());
     }
     return unified;
-  }
-
-  /// Returns how many levels up the query is whose rows are aggregated: the nearest that a column
-  /// is of .
-  private static int levelsUp(BoundExpression.Aggregate aggregate) {
-    int[] least = {Integer.MAX_VALUE};
-    noteLevels(aggregate, least);
-    return least[0] == Integer.MAX_VALUE ? 0 : least[0];
-  }
-
-  private static void noteLevels(BoundExpression expression, int[] least) {
-    if (expression instanceof BoundExpression.Column column) {
-      least[0] = Math.min(least[0], column.levelsUp());
-    } else if (expression instanceof BoundExpression.OuterAggregate outer) {
-      least[0] = Math.min(least[0], outer.levelsUp());
-    } else if (expression instanceof BoundExpression.Subquery subquery) {
-      var _ =
-          InnerRewriting.rewrite(
-              subquery,
-              (inner, levels) -> {
-                if (inner instanceof BoundExpression.Column column && column.levelsUp() >= levels) {
-                  least[0] = Math.min(least[0], column.levelsUp() - levels);
-                }
-                return null;
-              });
-    } else {
-      BoundTrees.children(expression).forEach(child -> noteLevels(child, least));
-    }
   }
 
   private static void requireForm(Expression.Call call, Function function, CallBinder.Given given) {
@@ -150,26 +145,16 @@ final class AggregateBinder {
     }
   }
 
-  private void requireAllowed(Expression.Call call, List<BoundExpression> arguments, int levelsUp) {
+  private void requireAllowed(String calls, int levelsUp, Position at) {
     Clause clause = expressions.clauseAt(levelsUp);
     if (!clause.allowsAggregates()) {
       throw new SqlError(
-          SqlState.GROUPING_ERROR,
-          "aggregate functions are not allowed in " + clause.words(),
-          call.at());
+          SqlState.GROUPING_ERROR, calls + " are not allowed in " + clause.words(), at);
     }
+  }
+
+  private static void requireScalar(List<BoundExpression> arguments) {
     for (BoundExpression argument : arguments) {
-      BoundExpression outer =
-          BoundTrees.find(
-              argument,
-              BoundExpression.OuterAggregate.class,
-              aggregate -> aggregate.levelsUp() == levelsUp);
-      if (outer != null || BoundTrees.hasAggregates(argument)) {
-        throw new SqlError(
-            SqlState.GROUPING_ERROR,
-            "aggregate function calls cannot be nested",
-            (outer == null ? nested(argument) : outer).at());
-      }
       SetCalls.refuse(
           argument, "aggregate function calls cannot contain set-returning function calls");
       BoundExpression.WindowCall window = BoundTrees.windowCall(argument);
@@ -180,18 +165,6 @@ final class AggregateBinder {
             window.at());
       }
     }
-  }
-
-  private static BoundExpression nested(BoundExpression expression) {
-    if (expression instanceof BoundExpression.Aggregate) {
-      return expression;
-    }
-    for (BoundExpression child : BoundTrees.children(expression)) {
-      if (BoundTrees.hasAggregates(child)) {
-        return nested(child);
-      }
-    }
-    return expression;
   }
 
   /// A key that is written as an argument is means that argument, with its implicit cast.

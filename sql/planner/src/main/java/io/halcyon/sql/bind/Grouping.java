@@ -1,14 +1,17 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.InnerRewriting;
+import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -23,28 +26,66 @@ final class Grouping {
 
   private final BoundQuery input;
   private final List<BoundExpression> keys;
+  private final List<Integer> keyColumns;
   private final List<List<Integer>> sets;
   private final List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
   private final IdentityHashMap<BoundExpression.Aggregate, Integer> places = Maps.fewByIdentity();
   private final List<List<Integer>> groupings = new ArrayList<>();
 
   /// @param input what is grouped
+  /// @param keyColumns for each key its index in the select list, or -1
   /// @param sets of keys, by number; one if all rows are grouped by the same keys
-  Grouping(BoundQuery input, List<BoundExpression> keys, List<List<Integer>> sets) {
+  Grouping(
+      BoundQuery input,
+      List<BoundExpression> keys,
+      List<Integer> keyColumns,
+      List<List<Integer>> sets) {
+    this.keyColumns = keyColumns;
     this.input = input;
     this.keys = new ArrayList<>(keys);
     this.sets = sets;
   }
 
   /// Returns expressions over the groups' columns.
+  ///
+  /// @param expressions begin with the select list
   List<BoundExpression> rewrite(List<BoundExpression> expressions) {
     // Where the columns are is known when it is known how many there are: so twice.
     expressions.forEach(this::rewrite);
-    return expressions.stream().map(this::rewrite).toList();
+    List<BoundExpression> rewritten = new ArrayList<>();
+    for (BoundExpression expression : expressions) {
+      int key = keyColumns.indexOf(rewritten.size());
+      rewritten.add(key < 0 ? rewrite(expression) : column(expression, key));
+    }
+    return List.copyOf(rewritten);
+  }
+
+  /// Returns the key that a part of an expression stands for, or -1. Of equal keys it is the first
+  /// in the select list. A constant remains one where a grouping set leaves out an equal key.
+  private int keyOf(BoundExpression expression) {
+    int found = keys.indexOf(expression);
+    if (found < 0 || sets.size() == 1) {
+      return found;
+    }
+    for (int key = found + 1; key < keys.size(); key++) {
+      if (keyColumns.get(key) < keyColumns.get(found) && keys.get(key).equals(expression)) {
+        found = key;
+      }
+    }
+    return isConstant(expression) ? -1 : found;
+  }
+
+  private static boolean isConstant(BoundExpression expression) {
+    return expression instanceof BoundExpression.Constant
+        || (!(expression instanceof BoundExpression.Leaf)
+            && !(expression instanceof BoundExpression.Subquery)
+            && !Lists.any(
+                BoundTrees.functions(expression), each -> each.volatility() != Volatility.IMMUTABLE)
+            && BoundTrees.allChildren(expression, Grouping::isConstant));
   }
 
   private BoundExpression rewrite(BoundExpression expression) {
-    int key = keys.indexOf(expression);
+    int key = keyOf(expression);
     if (key >= 0) {
       return column(expression, key);
     }
@@ -93,7 +134,7 @@ final class Grouping {
       return null;
     }
     BoundExpression.Column own = (BoundExpression.Column) BoundTrees.raise(column, -levels);
-    int key = keys.indexOf(own);
+    int key = keyOf(own);
     BoundExpression seen =
         key >= 0
             ? column(own, key)
@@ -126,18 +167,18 @@ final class Grouping {
     return new SqlError(SqlState.GROUPING_ERROR, words.formatted(name), column.at());
   }
 
-  /// What an ordered-set aggregate is given directly must not vary within a group; that it may be a
-  /// key is left to the executor.
+  /// What an ordered-set aggregate is given directly must not vary within a group.
   private void requireGrouped(BoundExpression direct) {
-    if (direct instanceof BoundExpression.Column column && column.levelsUp() == 0) {
-      if (keys.contains(direct)) {
-        throw SqlError.unsupported("a column as direct argument", direct.at());
-      }
-      throw ungrouped(column, UNGROUPED)
-          .withDetail(
-              "Direct arguments of an ordered-set aggregate must use only grouped columns.");
+    BoundExpression overGroups;
+    try {
+      overGroups = rewrite(direct);
+    } catch (SqlError ungrouped) {
+      throw ungrouped.withDetail(
+          "Direct arguments of an ordered-set aggregate must use only grouped columns.");
     }
-    BoundTrees.children(direct).forEach(this::requireGrouped);
+    if (sets.size() > 1 && !OuterReferences.columns(BoundTrees.raise(overGroups, 1)).isEmpty()) {
+      throw SqlError.unsupported("a key of grouping sets as direct argument", direct.at());
+    }
   }
 
   private static BoundExpression column(BoundExpression of, int index) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.BoundExpression;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Binds `GROUP BY`, and expands `ROLLUP`, `CUBE` and `GROUPING SETS` to the sets that they stand
 /// for (PostgreSQL's manual, 7.2.4).
@@ -18,18 +20,30 @@ final class GroupingSetBinder {
   private static final int SETS_MAX = 4_096;
   private static final int CUBE_MAX = 12;
 
-  private final Function<Expression, BoundExpression> binder;
-  private final List<BoundExpression> keys = new ArrayList<>();
+  private final Function<Expression, Key> binder;
+  private final List<Key> keys = new ArrayList<>();
+
+  /// A grouping key. Equal columns of the select list are different keys, which grouping sets leave
+  /// out independently.
+  ///
+  /// @param column its index in the select list; -1 if it is not there
+  record Key(BoundExpression expression, int column) {}
 
   /// What a query is grouped by.
   ///
   /// @param keys of all sets
   /// @param sets of keys, by number; one if it is a plain `GROUP BY`
-  record Bound(List<BoundExpression> keys, List<List<Integer>> sets) {}
+  record Bound(List<Key> keys, List<List<Integer>> sets) {}
 
   /// @param binder binds one key
-  GroupingSetBinder(Function<Expression, BoundExpression> binder) {
+  GroupingSetBinder(Function<Expression, Key> binder) {
     this.binder = binder;
+  }
+
+  /// Returns whether a `GROUP BY` has more than plain keys.
+  static boolean hasSets(Query.@Nullable Grouping grouping) {
+    return grouping != null
+        && Lists.any(grouping.items(), item -> !(item instanceof Query.GroupingKey));
   }
 
   Bound bind(Query.Grouping grouping) {
@@ -134,7 +148,7 @@ final class GroupingSetBinder {
         written instanceof Expression.Row row && !row.explicit() ? row.fields() : List.of(written);
     List<Integer> numbers = new ArrayList<>();
     for (Expression part : parts) {
-      BoundExpression key = binder.apply(part);
+      Key key = binder.apply(part);
       int number = keys.indexOf(key);
       if (number < 0) {
         number = keys.size();

@@ -61,6 +61,9 @@ final class SelectBinder {
     refuse(select);
     BoundQuery from = new FromBinder(context, queries, scope, query).bind(select.from());
     SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
+    if (GroupingSetBinder.hasSets(select.groupBy())) {
+      list.separateEqualColumns();
+    }
     BoundQuery input = from;
     if (select.where() != null) {
       BoundExpression condition = expressions(Clause.WHERE).condition(select.where(), "WHERE");
@@ -225,7 +228,7 @@ final class SelectBinder {
     return key;
   }
 
-  private BoundExpression groupKey(Expression written, SelectList list) {
+  private GroupingSetBinder.Key groupKey(Expression written, SelectList list) {
     BoundExpression key = comparableKey(written, Clause.GROUP_BY, list);
     if (BoundTrees.hasAggregates(key)) {
       throw new SqlError(
@@ -236,7 +239,7 @@ final class SelectBinder {
       throw new SqlError(
           SqlState.WINDOWING_ERROR, "window functions are not allowed in GROUP BY", window.at());
     }
-    return key;
+    return new GroupingSetBinder.Key(key, list.indexOf(key));
   }
 
   private static void requireDistinctOrder(SelectList list, List<Ordering> order) {
@@ -269,9 +272,14 @@ final class SelectBinder {
     }
     // Functions that return sets are called before rows are grouped by what they give.
     SetCalls ofKeys = new SetCalls(input.rows());
-    List<BoundExpression> keys = ofKeys.call(groups == null ? List.of() : groups.keys());
+    List<GroupingSetBinder.Key> keys = groups == null ? List.of() : groups.keys();
+    List<BoundExpression> called = ofKeys.call(Lists.map(keys, GroupingSetBinder.Key::expression));
     Grouping grouping =
-        new Grouping(ofKeys.rows(), keys, groups == null ? List.of(List.of()) : groups.sets());
+        new Grouping(
+            ofKeys.rows(),
+            called,
+            Lists.map(keys, GroupingSetBinder.Key::column),
+            groups == null ? List.of(List.of()) : groups.sets());
     List<BoundExpression> rewritten = grouping.rewrite(ofKeys.over(all));
     BoundQuery group = grouping.over();
     if (having != null) {

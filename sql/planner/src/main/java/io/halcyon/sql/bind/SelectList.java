@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SelectList {
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<BoundExpression> expressions = new ArrayList<>();
+  private boolean separate;
 
   /// Binds the items as written, with the columns that each `*` stands for.
   static SelectList of(
@@ -65,6 +66,11 @@ final class SelectList {
     return RowFields.all(row);
   }
 
+  /// Keeps equal columns apart from now on: grouping sets may give them different values.
+  void separateEqualColumns() {
+    separate = true;
+  }
+
   int size() {
     return columns.size();
   }
@@ -109,7 +115,7 @@ final class SelectList {
   int indexOf(BoundExpression expression) {
     for (int i = 0; i < expressions.size(); i++) {
       if (expressions.get(i) == expression) {
-        return Repeatable.is(expression) ? expressions.indexOf(expression) : i;
+        return !separate && Repeatable.is(expression) ? expressions.indexOf(expression) : i;
       }
     }
     return expressions.indexOf(expression);

@@ -88,8 +88,8 @@ public sealed interface BoundExpression {
   /// An aggregate that is called in a subquery, of values of the rows around it alone: it is over
   /// these, and the same for all rows of the subquery. Gone once the query `levelsUp` is bound.
   ///
-  /// @param aggregate as that query sees it
-  record OuterAggregate(Position at, int levelsUp, Aggregate aggregate) implements Leaf {
+  /// @param aggregate an {@link Aggregate} or a {@link GroupingCall}, as that query sees it
+  record OuterAggregate(Position at, int levelsUp, BoundExpression aggregate) implements Leaf {
     @Override
     public SqlType type() {
       return aggregate.type();

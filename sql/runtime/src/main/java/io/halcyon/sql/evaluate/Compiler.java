@@ -80,7 +80,7 @@ final class Compiler {
                   value.type().carrier(), context.runtimeValue(value.slot()), batch.size());
       case BoundExpression.ContextValue value -> ContextValues.node(value);
       case BoundExpression.OuterAggregate aggregate ->
-          throw new IllegalStateException("not of a group: " + aggregate.aggregate().function());
+          throw new IllegalStateException("not of a group: " + aggregate.aggregate());
     };
   }
 
