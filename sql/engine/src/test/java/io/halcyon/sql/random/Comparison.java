@@ -79,6 +79,9 @@ final class Comparison {
     if (wanted == null || got == null) {
       return DIFFERENT;
     }
+    if (wanted.sqlState().equals("42P21") && got.sqlState().equals("42P22")) {
+      return "which of two conflicts of collations is found first";
+    }
     if (wanted.sqlState().equals("XX000")) {
       return "an internal error of PostgreSQL";
     }

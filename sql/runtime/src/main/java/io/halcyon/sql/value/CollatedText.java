@@ -1,6 +1,5 @@
 package io.halcyon.sql.value;
 
-import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -29,8 +28,6 @@ public final class CollatedText {
   public static byte[] key(SqlType type, String value) {
     Collation collation = Objects.requireNonNull(type.collation());
     String text = significant(type, value);
-    // A character has weights on up to five levels, and may expand to several.
-    ValueLimit.require(16L * text.length());
     byte[] weights = Icu.of(collation).sortKey(text);
     if (!collation.deterministic()) {
       return weights;

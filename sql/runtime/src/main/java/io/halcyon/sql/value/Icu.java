@@ -2,11 +2,13 @@ package io.halcyon.sql.value;
 
 import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.text.Collator;
+import com.ibm.icu.text.RuleBasedCollator;
 import com.ibm.icu.util.ICUException;
 import com.ibm.icu.util.ULocale;
 import com.ibm.icu.util.VersionInfo;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.type.Collation;
 import java.util.Arrays;
 import java.util.Map;
@@ -25,6 +27,10 @@ public final class Icu {
   private final ULocale locale;
   private final Collator[] collators = new Collator[STRIPES];
 
+  /// Whether ICU's direct comparison can disagree with its sort keys. It does for some texts beyond
+  /// ASCII with a case level, numeric ordering, shifted punctuation or backward accents.
+  private final boolean comparesByKeys;
+
   private Icu(String name) {
     String loaded = VersionInfo.ICU_VERSION.getMajor() + "." + VersionInfo.ICU_VERSION.getMinor();
     if (!loaded.equals(Collation.ICU_VERSION)) {
@@ -36,6 +42,12 @@ public final class Icu {
     try {
       locale = new ULocale(name);
       Collator rules = Collator.getInstance(locale);
+      comparesByKeys =
+          rules instanceof RuleBasedCollator options
+              && (options.isCaseLevel()
+                  || options.getNumericCollation()
+                  || options.isAlternateHandlingShifted()
+                  || options.isFrenchCollation());
       Arrays.setAll(collators, _ -> rules.cloneAsThawed().freeze());
     } catch (IllegalArgumentException | UnsupportedOperationException | ICUException e) {
       throw new SqlError(
@@ -56,12 +68,26 @@ public final class Icu {
     return collators[(int) (Thread.currentThread().threadId() % STRIPES)];
   }
 
+  /// Compares as the sort keys do, which indexes store.
   int compare(String left, String right) {
-    return collator().compare(left, right);
+    return comparesByKeys && !(isPrintableAscii(left) && isPrintableAscii(right))
+        ? Arrays.compareUnsigned(sortKey(left), sortKey(right))
+        : collator().compare(left, right);
+  }
+
+  private static boolean isPrintableAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Returns bytes in the order of {@link #compare}. Only the last of them is zero.
   byte[] sortKey(String text) {
+    // A character has weights on up to five levels, and may expand to several.
+    ValueLimit.require(16L * text.length());
     return collator().getCollationKey(text).toByteArray();
   }
 
