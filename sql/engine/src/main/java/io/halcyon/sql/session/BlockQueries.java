@@ -295,6 +295,15 @@ final class BlockQueries {
     if (takers.size() == 1 && takers.getFirst() instanceof Variables.Composite composite) {
       takers = variables.fieldsFor(composite, Types.RECORD, columns);
     }
+    assignEach(takers, columns, rows, row);
+  }
+
+  /// Puts each column of a row into its own variable, even if that is a single row variable.
+  void assignEach(
+      List<? extends Variables.Variable> takers,
+      List<OutputColumn> columns,
+      @Nullable Batch rows,
+      int row) {
     for (int i = 0; i < takers.size(); i++) {
       assign(takers.get(i), cell(columns, rows, row, i));
     }

@@ -306,7 +306,7 @@ final class BlockRunner {
     ProcedureCall call = ProcedureCall.of(statement, host, List.of(), variables);
     List<List<String>> targets = call.targets();
     BlockQueries.Result done = call.run();
-    queries.assign(targets, done.columns(), done.first(), 0);
+    queries.assignEach(Lists.map(targets, variables::target), done.columns(), done.first(), 0);
   }
 
   private void counted(BlockQueries.Result done, boolean tellsFound) {

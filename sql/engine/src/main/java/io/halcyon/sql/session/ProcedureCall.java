@@ -105,7 +105,7 @@ record ProcedureCall(
       return BlockQueries.Result.NONE;
     }
     @Nullable Object[] row =
-        result instanceof Row several
+        procedure.returnsRow() && result instanceof Row several
             ? several.values()
             : Arrays.copyOf(new @Nullable Object[] {result}, columns.size());
     return new BlockQueries.Result(
