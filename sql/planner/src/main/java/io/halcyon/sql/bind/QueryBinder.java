@@ -358,7 +358,9 @@ public final class QueryBinder {
     OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);
     SqlType element = column.type();
     @Nullable SqlType array =
-        !element.isArray() ? Types.arrayOf(element) : list ? Types.listOf(element) : element;
+        !Types.isSubarray(element)
+            ? Types.arrayOf(element)
+            : list ? Types.listOf(element) : element;
     if (array == null) {
       throw new SqlError(
           SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);

@@ -18,6 +18,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Binds what makes values of others: `CASE`, arrays, rows, subscripts, and the functions that the
@@ -107,7 +108,7 @@ final class ValueBinder {
               : wanted == null
                   ? expressions.bind(element)
                   : operandOfCast(element, Types.elementOf(wanted));
-      nested |= element instanceof Expression.ArrayConstructor || bound.type().isArray();
+      nested |= element instanceof Expression.ArrayConstructor || Types.isSubarray(bound.type());
       elements.add(bound);
     }
     if (elements.isEmpty() && wanted == null) {
@@ -288,7 +289,10 @@ final class ValueBinder {
           });
     }
     SqlArray.requireDimensions(bounds.size());
-    SqlType type = slice ? container : Types.elementOf(container);
+    SqlType element = Types.elementOf(container);
+    SqlType sliced =
+        Types.isVector(container) ? Objects.requireNonNull(Types.arrayOf(element)) : container;
+    SqlType type = slice ? sliced : element;
     return new BoundExpression.Subscript(
         at, type, base.modifier(), base, List.copyOf(bounds), slice);
   }

@@ -169,14 +169,21 @@ public final class TextFormats {
       case Json json -> JsonText.write(json);
       case Interval interval -> IntervalOutput.write(interval, IntervalStyle.of(session));
       case TimeWithZone time -> DateTimeOutput.timeWithZone(time);
-      case SqlArray vector when Types.isVector(type) ->
-          vector.list().stream().map(String::valueOf).collect(Collectors.joining(" "));
+      case SqlArray vector when Types.isVector(type) -> vector(type, vector);
       case SqlArray array -> ArrayText.write(array, session);
       case TsQuery query -> SearchText.write(query);
       case Ranges ranges -> RangeText.write(type, ranges, session);
       case Row row -> RowText.write(row, session);
       default -> value.toString();
     };
+  }
+
+  /// `array_agg` of vectors has their type, but two dimensions, which their text cannot show.
+  private static String vector(SqlType type, SqlArray vector) {
+    if (vector.dimensions() > 1) {
+      throw new SqlError(SqlState.DATATYPE_MISMATCH, "array is not a valid " + type);
+    }
+    return vector.list().stream().map(String::valueOf).collect(Collectors.joining(" "));
   }
 
   /// Returns the text of an interval.

@@ -106,6 +106,12 @@ public final class Types {
     return type.equals(INT2VECTOR) || type.equals(OIDVECTOR);
   }
 
+  /// Returns whether an array of a type's values has one dimension more than they have. Vectors are
+  /// elements of their arrays instead.
+  public static boolean isSubarray(SqlType type) {
+    return type.isArray() && !isVector(type);
+  }
+
   /// Returns whether a type is `inet` or `cidr`.
   public static boolean isNetwork(SqlType type) {
     return type.equals(INET) || type.equals(CIDR);
