@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -135,9 +134,10 @@ final class Choice {
   }
 
   private void sequences(@Nullable String defaultText) {
-    Matcher used = Renumbering.SEQUENCE.matcher(defaultText == null ? "" : defaultText);
-    while (used.find()) {
-      sequence(Integer.parseInt(used.group()));
+    for (int id : Dependencies.relationsIn(defaultText == null ? "" : defaultText)) {
+      if (saved.find(id) instanceof SequenceDescriptor) {
+        sequence(id);
+      }
     }
   }
 

@@ -30,8 +30,6 @@ import io.halcyon.sql.type.TypeDetails.Label;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// @param ids of objects, by those that they had; those that are not in it stay
 /// @param numbers of keys, by those that they had
 record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
-  /// How a default names a sequence, see `io.halcyon.sql.schema.SequenceNames`.
-  static final Pattern SEQUENCE =
-      Pattern.compile("(?<=\\b(?:nextval|currval|setval)\\()\\d+(?=::(?:pg_catalog\\.)?regclass)");
-
   Renumbering {
     ids = Map.copyOf(ids);
     numbers = Map.copyOf(numbers);
@@ -297,9 +291,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   }
 
   private String sequences(String old) {
-    return SEQUENCE
-        .matcher(old)
-        .replaceAll(found -> Matcher.quoteReplacement("" + id(Integer.parseInt(found.group()))));
+    return Dependencies.withRelations(old, this::id);
   }
 
   private IndexDescriptor index(IndexDescriptor old) {

@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,6 +18,15 @@ import java.util.Set;
 
 /// Finds the columns that an expression over a table looks at.
 final class ColumnsOf {
+  /// Which relation a `regclass` literal names does not matter for the columns.
+  private static final SessionServices ANY_RELATION =
+      new SessionServices() {
+        @Override
+        public Long relation(String name) {
+          return 0L;
+        }
+      };
+
   private final TableDescriptor table;
   private final Catalog catalog;
 
@@ -49,7 +59,7 @@ final class ColumnsOf {
             "",
             List.of(),
             Randomness.seeded(1));
-    return RowExpressions.over(catalog, session, relation);
+    return RowExpressions.over(catalog, session.with(ANY_RELATION), relation);
   }
 
   private static List<String> names(BoundExpression bound) {

@@ -3,6 +3,7 @@ package io.halcyon.sql.schema;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
@@ -20,7 +21,6 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
@@ -39,22 +39,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Expressions and queries as the catalog keeps them: as text, which is bound again by every router
 /// and for every session. So what it means must not depend on the settings of who has written it:
 /// users' types and functions are named with their schema, sequences by their OIDs, and dates and
 /// times as they are read everywhere. Stateless.
 final class Texts {
-  private static final Pattern NAMED_SEQUENCE =
-      Pattern.compile(
-          "(?<=\\b(?:nextval|currval|setval)\\()(?:CAST\\()?'((?:[^']|'')+)'"
-              + "(?: AS (?:pg_catalog\\.)?regclass\\))?");
-
-  /// What the printer makes of {@link #sequence}.
-  private static final Pattern PRINTED_SEQUENCE =
-      Pattern.compile("CAST\\((\\d+) AS pg_catalog\\.regclass\\)");
+  /// A string or a quoted name, which are skipped, or what the printer makes of {@link #sequence}.
+  private static final Pattern PRINTED_RELATION =
+      Pattern.compile("'[^']*+'|\"[^\"]*+\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private static final Pattern SERIAL =
       Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");
@@ -65,7 +60,7 @@ final class Texts {
     return new Parser(ParserConfig.DEFAULT).expression(text);
   }
 
-  /// Returns how texts name a sequence.
+  /// Returns how texts name a sequence, or another relation as a value.
   static String sequence(int id) {
     return id + Dependencies.AS_SEQUENCE;
   }
@@ -73,7 +68,7 @@ final class Texts {
   /// Returns whether a column's default takes from a sequence.
   static boolean takesFrom(ColumnDescriptor column, int sequence) {
     String text = column.defaultText();
-    return text != null && text.contains("(" + sequence(sequence));
+    return text != null && Dependencies.relationsIn(text).contains(sequence);
   }
 
   /// Returns the text of an expression over the columns of one table, or over none.
@@ -118,45 +113,79 @@ final class Texts {
       CatalogView view,
       int kept) {
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
-    String text =
-        print(
-            written,
-            new Spelling() {
-              @Override
-              public String literal(Position at, String value) {
-                BoundExpression.Constant meant = constants.get(at.offset());
-                return meant == null || !isTime(meant.type()) ? value : everywhere(meant, value);
-              }
-
-              @Override
-              public QualifiedName collation(QualifiedName name) {
-                return StoredCollations.withSchema(name, view);
-              }
-
-              @Override
-              public QualifiedName type(QualifiedName name) {
-                QualifiedName whole = withSchema(name, view);
-                // Layouts are made along a path of just that.
-                return whole.parts().getFirst().equals("public") ? name : whole;
-              }
-
-              @Override
-              public List<String> column(List<String> parts) {
-                // The table may get another name.
-                return parts.subList(Math.max(0, parts.size() - kept), parts.size());
-              }
-
-              @Override
-              public QualifiedName function(QualifiedName name) {
-                return functionWithSchema(name, calls, view);
-              }
-            });
-    return NAMED_SEQUENCE
-        .matcher(text)
-        .replaceAll(found -> {
-          Relation named = view.find(QuotedName.parts(found.group(1).replace("''", "'")));
-          return named == null ? Matcher.quoteReplacement(found.group()) : sequence(named.id());
+    // The views that a policy reads have places in texts of their own.
+    UserCalls.visit(
+        bound,
+        each -> {
+          if (each instanceof BoundExpression.Constant constant
+              && isLiteral(constant)
+              && !each.at().stored()) {
+            constants.putIfAbsent(constant.at().offset(), constant);
+          }
         });
+    return print(
+        written,
+        new Spelling() {
+          @Override
+          public @Nullable String insteadOf(Expression expression) {
+            Position at = regclassLiteral(expression);
+            BoundExpression.Constant meant = at == null ? null : constants.get(at.offset());
+            return meant != null
+                    && meant.type().equals(Types.REGCLASS)
+                    && meant.value() instanceof Long oid
+                    && (oid < CatalogSnapshot.FIRST_USER_ID
+                        || view.snapshot().find(oid.intValue()) instanceof Relation)
+                ? sequence(oid.intValue())
+                : null;
+          }
+
+          @Override
+          public String literal(Position at, String value) {
+            BoundExpression.Constant meant = constants.get(at.offset());
+            return meant == null || !isTime(meant.type()) ? value : everywhere(meant, value);
+          }
+
+          @Override
+          public QualifiedName collation(QualifiedName name) {
+            return StoredCollations.withSchema(name, view);
+          }
+
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            QualifiedName whole = withSchema(name, view);
+            // Layouts are made along a path of just that.
+            return whole.parts().getFirst().equals("public") ? name : whole;
+          }
+
+          @Override
+          public List<String> column(List<String> parts) {
+            // The table may get another name.
+            return parts.subList(Math.max(0, parts.size() - kept), parts.size());
+          }
+
+          @Override
+          public QualifiedName function(QualifiedName name) {
+            return functionWithSchema(name, calls, view);
+          }
+        });
+  }
+
+  /// Returns the place of a string that may be read as a `regclass`, by itself or by the cast
+  /// around it; null for any other expression.
+  private static @Nullable Position regclassLiteral(Expression expression) {
+    return switch (expression) {
+      case Expression.StringLiteral literal -> literal.at();
+      case Expression.TypedLiteral literal when isRegclass(literal.type()) -> literal.valueAt();
+      case Expression.Cast cast
+          when cast.operand() instanceof Expression.StringLiteral literal
+              && isRegclass(cast.type()) ->
+          literal.at();
+      default -> null;
+    };
+  }
+
+  private static boolean isRegclass(TypeName type) {
+    return type.name().last().equals("regclass");
   }
 
   /// @param where the expression stands
@@ -169,9 +198,10 @@ final class Texts {
   }
 
   static String print(Expression expression, Spelling spelling) {
-    return PRINTED_SEQUENCE
+    return PRINTED_RELATION
         .matcher(Printer.print(expression, spelling))
-        .replaceAll(found -> sequence(Integer.parseInt(found.group(1))));
+        .replaceAll(
+            found -> found.group(1) == null ? "$0" : sequence(Integer.parseInt(found.group(1))));
   }
 
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {
@@ -282,15 +312,19 @@ final class Texts {
     Map<Integer, BoundExpression.Constant> found = new HashMap<>();
     Deque<BoundExpression> left = new ArrayDeque<>(List.of(bound));
     for (BoundExpression each = left.poll(); each != null; each = left.poll()) {
-      // Casts add numbers and truth values at the places of their operands.
-      if (each instanceof BoundExpression.Constant constant
-          && constant.value() != null
-          && "NB".indexOf(constant.type().category()) < 0) {
+      if (each instanceof BoundExpression.Constant constant && isLiteral(constant)) {
         found.put(constant.at().offset(), constant);
       }
       left.addAll(BoundTrees.children(each));
     }
     return found;
+  }
+
+  /// Casts add numbers and truth values at the places of their operands.
+  private static boolean isLiteral(BoundExpression.Constant constant) {
+    SqlType type = constant.type();
+    return constant.value() != null
+        && ("NB".indexOf(type.category()) < 0 || type.equals(Types.REGCLASS));
   }
 
   /// Returns a text with another name for a column.
@@ -339,6 +373,13 @@ final class Texts {
                 : writeAnew(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
           }
         });
+  }
+
+  /// Returns the names of the types in an expression, as they are written.
+  static List<List<String>> typeNames(Expression expression) {
+    List<List<String>> names = new ArrayList<>();
+    var _ = Printer.print(expression, Spelling.notingTypes(names));
+    return names;
   }
 
   /// Returns the names of the types in a query, as they are written.

@@ -8,7 +8,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
@@ -27,7 +26,7 @@ final class ExpressionTexts {
   /// A literal, in which nothing is meant, or a sequence as the catalog or the printer names it.
   private static final Pattern SEQUENCE =
       Pattern.compile(
-          "'[^']*'|\\b(\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+          "'[^']*'|\"[^\"]*\"|\\b(\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private ExpressionTexts() {}
 
@@ -65,7 +64,7 @@ final class ExpressionTexts {
             ExtensionSpelling.ofExpression(withSchemas(stored, path, catalog), over, path, catalog))
         .replaceAll(found ->
             Matcher.quoteReplacement(
-                catalog.find(id(found)) instanceof SequenceDescriptor sequence
+                catalog.find(id(found)) instanceof Relation sequence
                     ? named(sequence, path, catalog)
                     : found.group()));
   }
@@ -95,8 +94,7 @@ final class ExpressionTexts {
     return digits == null ? 0 : Integer.parseInt(digits);
   }
 
-  private static String named(
-      SequenceDescriptor sequence, List<String> path, CatalogSnapshot catalog) {
+  private static String named(Relation sequence, List<String> path, CatalogSnapshot catalog) {
     String schema = catalog.schemaName(sequence.schema());
     String name = QuotedName.along(path, schema, sequence.name());
     return "'" + name.replace("'", "''") + "'::regclass";

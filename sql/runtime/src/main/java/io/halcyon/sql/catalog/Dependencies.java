@@ -21,8 +21,9 @@ public final class Dependencies {
   /// What follows the id of a sequence where a text names one.
   public static final String AS_SEQUENCE = "::pg_catalog.regclass";
 
-  private static final Pattern SEQUENCE =
-      Pattern.compile("(\\d{1,10})" + Pattern.quote(AS_SEQUENCE));
+  /// A string or a quoted name, which are skipped, or a relation as an expression names it.
+  private static final Pattern RELATION =
+      Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\b(\\d{1,9})(?=::(?:pg_catalog\\.)?regclass)");
 
   /// A string, in which nothing is meant, or a {@link #mention}.
   private static final Pattern MENTION =
@@ -47,6 +48,30 @@ public final class Dependencies {
             found.group(1) == null
                 ? "$0"
                 : mention(ids.applyAsInt(Integer.parseInt(found.group(1)))));
+  }
+
+  /// Returns the ids of the relations that an expression has as values, such as its sequences.
+  public static List<Integer> relationsIn(String expression) {
+    if (!expression.contains("regclass")) {
+      return List.of();
+    }
+    return RELATION
+        .matcher(expression)
+        .results()
+        .filter(found -> found.group(1) != null)
+        .map(found -> Integer.valueOf(found.group(1)))
+        .filter(id -> id >= CatalogSnapshot.FIRST_USER_ID)
+        .toList();
+  }
+
+  /// Returns an expression with other ids for its {@linkplain #relationsIn relations}.
+  public static String withRelations(String expression, IntUnaryOperator ids) {
+    return RELATION
+        .matcher(expression)
+        .replaceAll(found ->
+            found.group(1) == null
+                ? "$0"
+                : Integer.toString(ids.applyAsInt(Integer.parseInt(found.group(1)))));
   }
 
   /// Returns the ids of the relations that a view reads, and of the others that it mentions.
@@ -170,10 +195,7 @@ public final class Dependencies {
       ids.add(sequence.ownerTable());
     }
     for (String text : texts(object)) {
-      SEQUENCE
-          .matcher(text)
-          .results()
-          .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
+      ids.addAll(relationsIn(text));
     }
     if (object instanceof FunctionDescriptor function) {
       ids.add(function.schema());
