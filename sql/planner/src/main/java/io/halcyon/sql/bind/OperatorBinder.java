@@ -88,7 +88,8 @@ final class OperatorBinder {
     boolean prefix = types.size() == 1;
     // A stored text may name the schema that an extension was in when it was written.
     boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
-    if (!name.schema().isEmpty() && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
+    boolean builtIn = name.schema().isEmpty() || name.schema().getFirst().equals("pg_catalog");
+    if (!builtIn && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
       throw new SqlError(
           SqlState.INVALID_SCHEMA_NAME,
           "schema \"" + name.schema().getFirst() + "\" does not exist",
