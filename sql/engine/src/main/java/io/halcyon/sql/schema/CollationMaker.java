@@ -17,7 +17,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
@@ -138,22 +137,22 @@ record CollationMaker(Schema schema) {
         CollationDescriptor found = find(object);
         schema
             .consequences()
-            .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), drop.at()));
+            .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
       }
     }
     return "DROP COLLATION";
   }
 
-  void remove(CollationDescriptor collation, boolean cascade, Position at) {
+  void remove(CollationDescriptor collation, boolean cascade) {
     String described = "collation " + collation.name();
     List<String> left = new ArrayList<>();
     for (Descriptor user : schema.snapshot().dependents(collation.id())) {
-      List<Use> uses = uses(user.id(), collation, at);
+      List<Use> uses = uses(user.id(), collation);
       // Removing one may take others along.
       while (cascade && !uses.isEmpty()) {
         schema.cascadesTo(uses.getFirst().described());
         uses.getFirst().removal().run();
-        uses = uses(user.id(), collation, at);
+        uses = uses(user.id(), collation);
       }
       uses.forEach(use -> left.add(use.described() + " depends on " + described));
       Descriptor now = schema.snapshot().find(user.id());
@@ -172,7 +171,7 @@ record CollationMaker(Schema schema) {
   /// What `CASCADE` removes.
   private record Use(String described, Runnable removal) {}
 
-  private List<Use> uses(int object, CollationDescriptor collation, Position at) {
+  private List<Use> uses(int object, CollationDescriptor collation) {
     Descriptor user = schema.snapshot().find(object);
     if (user == null || !collation.usedBy(user, schema.snapshot())) {
       return List.of();
@@ -182,26 +181,27 @@ record CollationMaker(Schema schema) {
           when table.query() == null
               || (!collation.namedIn(List.of(table.query()), schema.snapshot())
                   && !Lists.any(table.columns(), each -> collation.matches(each.collation()))) ->
-          usesIn(table, collation, at);
+          usesIn(table, collation);
       case Relation view ->
           List.of(
               new Use(view.described(), () -> new Dropper(schema).remove(view, true, Set.of())));
       case DomainDescriptor domain when collation.matches(domain.collation()) ->
           List.of(
               new Use(
-                  "type " + domain.name(), () -> new TypeEditor(schema).remove(domain, true, at)));
+                  "type " + domain.name(),
+                  () -> new TypeEditor(schema).remove(domain, true, Set.of())));
       default -> List.of();
     };
   }
 
-  private List<Use> usesIn(TableDescriptor table, CollationDescriptor collation, Position at) {
+  private List<Use> usesIn(TableDescriptor table, CollationDescriptor collation) {
     List<Use> uses = new ArrayList<>();
     for (ColumnDescriptor column : table.columns()) {
       if (collation.matches(column.collation())) {
         uses.add(
             new Use(
                 "column %s of table %s".formatted(column.name(), table.name()),
-                () -> new TypeEditor(schema).removeColumn(table, column, at)));
+                () -> new TypeEditor(schema).removeColumn(table, column)));
       }
     }
     for (IndexDescriptor index : table.indexes()) {

@@ -2,6 +2,7 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
@@ -19,16 +20,18 @@ import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.catalog.store.StorageNumbers;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Owners;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +40,18 @@ import java.util.function.Predicate;
 
 /// `DROP` and `TRUNCATE`.
 final class Dropper {
+  /// Kinds of which no object is built in and none can be created, so that `IF EXISTS` skips all.
+  private static final Set<ObjectKind> UNSUPPORTED =
+      EnumSet.of(
+          ObjectKind.EVENT_TRIGGER,
+          ObjectKind.FOREIGN_DATA_WRAPPER,
+          ObjectKind.FOREIGN_TABLE,
+          ObjectKind.PUBLICATION,
+          ObjectKind.RULE,
+          ObjectKind.SERVER,
+          ObjectKind.STATISTICS,
+          ObjectKind.SUBSCRIPTION);
+
   private final Schema schema;
 
   Dropper(Schema schema) {
@@ -46,6 +61,10 @@ final class Dropper {
   String drop(ObjectStatement.Drop drop) {
     if (TypeEditor.edits(drop.kind())) {
       return new TypeEditor(schema).drop(drop);
+    }
+    if (drop.ifExists() && UNSUPPORTED.contains(drop.kind())) {
+      drop.objects().forEach(this::skipUnsupported);
+      return "DROP " + drop.kind().words();
     }
     // A name that came again would mean what is next on the search path.
     for (ObjectRef object :
@@ -64,6 +83,19 @@ final class Dropper {
       }
     }
     return "DROP " + drop.kind().words();
+  }
+
+  private void skipUnsupported(ObjectRef object) {
+    String name =
+        switch (object) {
+          case ObjectRef.Named named -> named.name().last();
+          case ObjectRef.OnTable rule -> rule.name();
+          default -> throw SqlError.unsupported("DROP " + object.kind().words(), object.at());
+        };
+    String kind = object.kind().words().toLowerCase(Locale.ROOT);
+    schema.skipIf(
+        true,
+        new SqlError(SqlState.UNDEFINED_OBJECT, "%s \"%s\" does not exist".formatted(kind, name)));
   }
 
   /// Partitions are dropped before their parents, which would take them along.
@@ -88,16 +120,16 @@ final class Dropper {
   }
 
   private void removeOwned(List<Descriptor> owned, RoleStatement.DropOwned drop) {
-    removeAll(owned, drop.cascade(), drop.at());
+    removeAll(owned, drop.cascade());
     for (Descriptor object : owned) {
       if (object instanceof SchemaDescriptor place) {
-        remove(place, drop.cascade(), drop.at());
+        remove(place, drop.cascade());
       }
     }
   }
 
   /// Removes the relations, functions and types among some objects, which may depend on each other.
-  private void removeAll(List<Descriptor> objects, boolean cascade, Position at) {
+  private void removeAll(List<Descriptor> objects, boolean cascade) {
     Set<Integer> together = new HashSet<>();
     objects.forEach(object -> together.add(object.id()));
     for (Descriptor object : objects) {
@@ -107,19 +139,19 @@ final class Dropper {
     }
     for (Descriptor object : objects) {
       if (schema.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
-        new FunctionEditor(schema).remove(function, cascade);
+        new FunctionEditor(schema).remove(function, cascade, together);
       }
     }
     // A domain is younger than what it is over.
     for (Descriptor object :
         objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
       if (schema.snapshot().find(object.id()) instanceof OwnType type) {
-        new TypeEditor(schema).remove(type, cascade, at);
+        new TypeEditor(schema).remove(type, cascade, together);
       }
     }
     for (Descriptor object : objects) {
       if (object instanceof CollationDescriptor collation) {
-        new CollationMaker(schema).remove(collation, cascade, at);
+        new CollationMaker(schema).remove(collation, cascade);
       }
     }
   }
@@ -190,14 +222,23 @@ final class Dropper {
   }
 
   private void removeOne(Relation relation, boolean cascade, Set<Integer> together) {
+    // The row type of a view cannot be resolved once the type of one of its columns is gone.
+    for (Descriptor other : schema.snapshot().dependents(relation.id())) {
+      if (together.contains(other.id())
+          && schema.snapshot().find(other.id()) instanceof ViewDescriptor view
+          && Lists.any(view.types(), type -> RowTypes.relation(type) == relation.id())) {
+        remove(view, cascade, together);
+      }
+    }
     List<String> dependents = cascade ? new ArrayList<>() : viewsOf(relation, together);
     dependents.addAll(
         new FunctionEditor(schema)
             .removeWith(
                 relation.id(),
-                each -> each.relations().contains(relation.id()) && !together.contains(each.id()),
+                each -> each.relations().contains(relation.id()),
                 relation.described(),
-                cascade));
+                cascade,
+                along(together, relation)));
     dependents.addAll(new PoliciesOf(schema).removeWith(relation, cascade, together));
     for (Descriptor other : new Dependents(schema.snapshot()).of((Descriptor) relation)) {
       switch (other) {
@@ -220,9 +261,10 @@ final class Dropper {
         }
       }
     }
-    if (relation instanceof SequenceDescriptor sequence) {
-      defaults(sequence, cascade, together, dependents);
-    }
+    dependents.addAll(
+        new ExpressionUses(
+                schema, text -> Dependencies.relationsIn(text).contains(relation.id()), cascade)
+            .removeAll(relation.id(), relation.described(), together));
     requireNone(dependents, relation.described());
     schema.transaction().edit().remove(relation.id());
     for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(relation.id())) {
@@ -264,38 +306,6 @@ final class Dropper {
     for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table)) {
       if (sequence.ownerColumn() == column) {
         remove(sequence, cascade, Set.of());
-      }
-    }
-  }
-
-  /// Removes or names the defaults that take from a sequence; an identity's is never removed.
-  private void defaults(
-      SequenceDescriptor sequence,
-      boolean cascade,
-      Set<Integer> together,
-      List<String> dependents) {
-    for (Descriptor other : new Dependents(schema.snapshot()).of(sequence)) {
-      if (!(other instanceof TableDescriptor table) || together.contains(table.id())) {
-        continue;
-      }
-      for (ColumnDescriptor column : table.columns()) {
-        if (!Texts.takesFrom(column, sequence.id())) {
-          continue;
-        }
-        String what =
-            "default value for column %s of table %s".formatted(column.name(), table.name());
-        if (cascade && !column.identity()) {
-          schema.cascadesTo(what);
-          TableDescriptor now = schema.snapshot().table(table.id());
-          schema
-              .transaction()
-              .edit()
-              .put(
-                  now.changing(column.id(), known -> known.withDefault(null, known.generated()))
-                      .next());
-        } else {
-          dependents.add(what + " depends on sequence " + sequence.name());
-        }
       }
     }
   }
@@ -395,10 +405,10 @@ final class Dropper {
               SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last())));
       return;
     }
-    schema.consequences().ofChanging(found.id(), () -> remove(found, drop.cascade(), drop.at()));
+    schema.consequences().ofChanging(found.id(), () -> remove(found, drop.cascade()));
   }
 
-  private void remove(SchemaDescriptor found, boolean cascade, Position at) {
+  private void remove(SchemaDescriptor found, boolean cascade) {
     List<Descriptor> inside = schema.snapshot().inSchema(found.id());
     if (!inside.isEmpty() && !cascade) {
       throw new SqlError(
@@ -418,7 +428,7 @@ final class Dropper {
             });
       }
     }
-    removeAll(inside, true, at);
+    removeAll(inside, true);
     if (found.id() == SchemaDescriptor.PUBLIC.id()) {
       schema.transaction().edit().put(schema.snapshot().database().withoutImpliedPublic());
     }

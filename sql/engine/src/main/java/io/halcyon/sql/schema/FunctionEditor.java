@@ -10,15 +10,11 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CheckDescriptor;
-import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -172,56 +168,77 @@ record FunctionEditor(Schema schema) {
   }
 
   String drop(ObjectStatement.Drop drop) {
+    List<FunctionDescriptor> named = new ArrayList<>();
+    RoutineLookup routines = new RoutineLookup(schema.view());
     for (ObjectRef object : drop.objects()) {
-      RoutineLookup routines = new RoutineLookup(schema.view());
-      FunctionDescriptor found = routines.lookUp(object);
+      SqlError noType = drop.ifExists() ? routines.missingType(object) : null;
+      FunctionDescriptor found = noType == null ? routines.lookUp(object) : null;
       if (found == null) {
-        schema.skipIf(drop.ifExists(), routines.missing(object));
+        schema.skipIf(drop.ifExists(), noType == null ? routines.missing(object) : noType);
       } else if (found.aggregate() != null && drop.kind() == ObjectKind.FUNCTION) {
         throw isAggregate(found).withHint("Use DROP AGGREGATE to drop aggregate functions.");
       } else {
-        schema
-            .consequences()
-            .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
+        named.add(found);
       }
     }
+    Set<Integer> together = Set.copyOf(Lists.map(named, FunctionDescriptor::id));
+    // One may take another along, so all rights are checked first.
+    named.forEach(each -> schema.consequences().ofDropping(each.id(), each.schema(), () -> {}));
+    schema
+        .consequences()
+        .of(_ -> {}, () -> named.forEach(each -> remove(each, drop.cascade(), together)));
     return "DROP " + drop.kind().words();
   }
 
-  /// Removes those that return the rows of a relation, or have a type, because that goes; without
-  /// `cascade` it only names them.
+  /// Removes those that have the rows of a relation or a type in their signature, because that
+  /// goes; without `cascade` it only names them.
   ///
   /// @param what goes, in words
+  /// @param together objects that are removed in the same statement
   List<String> removeWith(
-      int needed, Predicate<FunctionDescriptor> needing, String what, boolean cascade) {
+      int needed,
+      Predicate<FunctionDescriptor> needing,
+      String what,
+      boolean cascade,
+      Set<Integer> together) {
     List<String> dependents = new ArrayList<>();
     for (Descriptor other : schema.snapshot().dependents(needed)) {
-      if (!(other instanceof FunctionDescriptor function && needing.test(function))) {
+      if (!(schema.snapshot().find(other.id()) instanceof FunctionDescriptor function
+          && needing.test(function))) {
         continue;
       }
       String described = "function " + schema.snapshot().routines().described(function);
-      if (!cascade) {
-        dependents.add(described + " depends on " + what);
-      } else if (schema.snapshot().find(function.id()) != null) {
+      if (together.contains(function.id())) {
+        remove(function, cascade, together);
+      } else if (cascade) {
         schema.cascadesTo(described);
-        remove(function, true);
+        remove(function, true, together);
+      } else {
+        dependents.add(described + " depends on " + what);
       }
     }
     return dependents;
   }
 
-  /// Removes a function.
+  /// Removes a function, unless it has gone with something else.
   ///
   /// @param cascade whether the triggers, views, defaults, checks and indexes go, too, that call it
-  void remove(FunctionDescriptor function, boolean cascade) {
+  /// @param together objects that are removed in the same statement
+  void remove(FunctionDescriptor function, boolean cascade, Set<Integer> together) {
+    if (schema.snapshot().find(function.id()) == null) {
+      return;
+    }
     String what = "function " + schema.snapshot().routines().described(function);
     List<Descriptor> callers = callers(function);
     List<String> dependents = new ArrayList<>();
     for (Descriptor object : new Dependents(schema.snapshot()).of(function)) {
       boolean calls = callers.contains(object);
+      boolean goes = together.contains(object.id());
       switch (schema.snapshot().find(object.id())) {
+        // It is removed later, and may be what this function is being removed for.
+        case Relation _ when goes -> {}
         case Relation view when calls && view.query() != null && cascade ->
-            new Dropper(schema).cascadeTo(view, Set.of());
+            new Dropper(schema).cascadeTo(view, together);
         case Relation view when calls && view.query() != null -> dependents.add(view.described());
         case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
         case TableDescriptor table ->
@@ -229,19 +246,29 @@ record FunctionEditor(Schema schema) {
         case FunctionDescriptor aggregate
             when aggregate.supportFunctions().contains(function.id()) -> {
           String described = "function " + schema.snapshot().routines().described(aggregate);
-          if (cascade) {
+          if (goes) {
+            remove(aggregate, cascade, together);
+          } else if (cascade) {
             schema.cascadesTo(described);
-            remove(aggregate, true);
+            remove(aggregate, true, together);
           } else {
             dependents.add(described);
           }
         }
-        case DomainDescriptor domain when calls -> dependents.add("type " + domain.name());
+        case DomainDescriptor domain when calls && !goes ->
+            dependents.addAll(
+                new ExpressionUses(
+                        schema,
+                        text -> Dependencies.calls(text, function, schema.snapshot()),
+                        cascade)
+                    .removeFrom(domain, together));
         case null, default -> {}
       }
     }
     Dropper.requireNone(Lists.map(dependents, each -> each + " depends on " + what), what);
-    schema.transaction().edit().remove(function.id());
+    if (schema.snapshot().find(function.id()) != null) {
+      schema.transaction().edit().remove(function.id());
+    }
   }
 
   /// Returns the triggers of a view that would have to be removed; none if `cascade` has done it.
@@ -266,44 +293,10 @@ record FunctionEditor(Schema schema) {
   private List<String> removeUses(
       TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
     CallsOf of = new CallsOf(schema, function, table);
-    Predicate<@Nullable String> calls = text -> inTexts && text != null && of.inExpression(text);
-    List<String> parts = new ArrayList<>();
-    TableDescriptor left = table;
-    for (TriggerDescriptor trigger : table.triggers()) {
-      if (trigger.function() == function.id() || (inTexts && of.inTrigger(trigger))) {
-        parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
-        left = left.replacing(trigger, null);
-      }
-    }
-    for (Policy policy : table.security().policies()) {
-      if (inTexts && Lists.any(policy.conditions(), of::inPolicy)) {
-        parts.add(policy.described(table));
-        left = left.secured(left.security().replacing(policy, null));
-      }
-    }
-    for (ColumnDescriptor column : table.columns()) {
-      // A generated column keeps it from going, unless its table goes too.
-      if (column.generated() != ColumnDescriptor.Generated.STORED
-          && calls.test(column.defaultText())) {
-        parts.add("default value for column %s of table %s".formatted(column.name(), table.name()));
-        left = left.changing(column.id(), known -> known.withDefault(null, known.generated()));
-      }
-    }
-    for (CheckDescriptor check :
-        Lists.filter(table.checks(), each -> calls.test(each.condition()))) {
-      parts.add("constraint %s on table %s".formatted(check.name(), table.name()));
-      left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
-    }
-    List<IndexDescriptor> indexes =
-        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), calls));
-    indexes.forEach(index -> parts.add("index " + index.name()));
-    if (!cascade || parts.isEmpty()) {
-      return parts;
-    }
-    parts.forEach(schema::cascadesTo);
-    schema.transaction().edit().put(left.next());
-    indexes.forEach(
-        index -> new Dropper(schema).remove(schema.snapshot().table(table.id()), index));
-    return List.of();
+    return new ExpressionUses(schema, text -> inTexts && of.inExpression(text), cascade)
+        .removeFrom(
+            table,
+            trigger -> trigger.function() == function.id() || (inTexts && of.inTrigger(trigger)),
+            policy -> inTexts && Lists.any(policy.conditions(), of::inPolicy));
   }
 }

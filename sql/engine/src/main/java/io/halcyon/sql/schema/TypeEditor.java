@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
@@ -64,12 +65,8 @@ final class TypeEditor {
   }
 
   String drop(ObjectStatement.Drop drop) {
-    CatalogView before = schema.view();
+    List<OwnType> named = new ArrayList<>();
     for (ObjectRef object : drop.objects()) {
-      OwnType named = before.ownType(name(object).parts());
-      if (named != null && schema.snapshot().find(named.id()) == null) {
-        continue; // gone with an earlier one
-      }
       if (drop.ifExists() && schema.view().type(name(object).parts()) == null) {
         String missing =
             "type \"%s\" does not exist".formatted(String.join(".", name(object).parts()));
@@ -84,25 +81,51 @@ final class TypeEditor {
             SqlState.WRONG_OBJECT_TYPE,
             "\"%s\" is not a domain".formatted(String.join(".", name(object).parts())));
       }
-      OwnType found = type == null ? find(object) : type;
-      schema
-          .consequences()
-          .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), drop.at()));
+      named.add(type == null ? find(object) : type);
     }
+    Set<Integer> together = Set.copyOf(Lists.map(named, OwnType::id));
+    // One may take another along, so all rights are checked first.
+    named.forEach(each -> schema.consequences().ofDropping(each.id(), each.schema(), () -> {}));
+    schema
+        .consequences()
+        .of(_ -> {}, () -> named.forEach(each -> remove(each, drop.cascade(), together)));
     return "DROP " + drop.kind().words();
   }
 
-  /// Removes a type.
+  /// Removes a type, unless it has gone with something else.
   ///
   /// @param cascade whether the columns, views and domains that are of it go, too
-  void remove(OwnType type, boolean cascade, Position at) {
+  /// @param together objects that are removed in the same statement
+  void remove(OwnType type, boolean cascade, Set<Integer> together) {
+    if (schema.snapshot().find(type.id()) == null) {
+      return;
+    }
     List<String> dependents =
         new FunctionEditor(schema)
-            .removeWith(type.id(), each -> each.has(type), "type " + type.name(), cascade);
+            .removeWith(
+                type.id(), each -> each.has(type), "type " + type.name(), cascade, together);
+    for (Descriptor other : schema.snapshot().dependents(type.id())) {
+      if (other instanceof OwnType built
+          && together.contains(built.id())
+          && isBuiltOn(built, type)) {
+        remove(built, cascade, together);
+      }
+    }
     if (cascade) {
-      removeDependents(type, at);
+      removeDependents(type, together);
     }
     dependents.addAll(dependents(type));
+    // The default of a column of the type goes with the column.
+    if (dependents.isEmpty()) {
+      dependents.addAll(
+          new ExpressionUses(
+                  schema,
+                  text ->
+                      Dependencies.names(text, type)
+                          && means(Texts.typeNames(Texts.parse(text)), type),
+                  cascade)
+              .removeAll(type.id(), "type " + type.name(), together));
+    }
     if (!dependents.isEmpty()) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -111,6 +134,11 @@ final class TypeEditor {
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
     schema.transaction().edit().remove(type.id());
+  }
+
+  private static boolean isBuiltOn(OwnType built, OwnType type) {
+    return (built instanceof DomainDescriptor domain && type.is(domain.type()))
+        || (built instanceof CompositeDescriptor composite && composite.has(type));
   }
 
   private List<String> dependents(OwnType type) {
@@ -138,7 +166,7 @@ final class TypeEditor {
     return dependents;
   }
 
-  private void removeDependents(OwnType type, Position at) {
+  private void removeDependents(OwnType type, Set<Integer> together) {
     for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (schema.snapshot().find(other.id()) == null) {
         continue; // gone with another one
@@ -148,19 +176,19 @@ final class TypeEditor {
       }
       if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
         schema.cascadesTo("type " + domain.name());
-        remove(domain, true, at);
+        remove(domain, true, together);
       }
       // The whole type goes, where PostgreSQL drops only the attribute.
       if (other instanceof CompositeDescriptor composite && composite.has(type)) {
         schema.cascadesTo("composite type " + composite.name());
-        remove(composite, true, at);
+        remove(composite, true, together);
       }
     }
     for (TableDescriptor table : schema.snapshot().having(type)) {
       for (ColumnDescriptor column : table.columns()) {
         if (type.is(column.declaredType())) {
           schema.cascadesTo("column %s of table %s".formatted(column.name(), table.name()));
-          removeColumn(table, column, at);
+          removeColumn(table, column);
         }
       }
     }
@@ -172,20 +200,28 @@ final class TypeEditor {
         (relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is))
             || (relation instanceof TableDescriptor table
                 && table.columns().stream().anyMatch(type::isOf));
-    return query != null && (returns || (Dependencies.names(query, type) && means(query, type)));
+    return query != null
+        && (returns
+            || (Dependencies.names(query, type)
+                && means(Texts.typeNames((Query) Parser.parse(query).getFirst()), type)));
   }
 
-  /// That a query has the word is not enough: anybody could drop the views of others with a type
+  /// That a text has the word is not enough: anybody could drop the views of others with a type
   /// that is called like one of their columns.
-  private boolean means(String query, OwnType type) {
+  private boolean means(List<List<String>> typeNames, OwnType type) {
     CatalogView view = SystemTables.ofTexts(schema.snapshot());
-    return Texts.typeNames((Query) Parser.parse(query).getFirst()).stream()
+    return typeNames.stream()
         .filter(name -> !Objects.equals(view.type(name), Catalog.BUILT_IN.type(name)))
         .map(view::ownType)
         .anyMatch(meant -> meant != null && meant.id() == type.id());
   }
 
-  void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {
+  void removeColumn(TableDescriptor table, ColumnDescriptor column) {
+    if (!(schema.snapshot().find(table.id()) instanceof TableDescriptor now)
+        || !Lists.any(now.columns(), each -> each.id() == column.id())) {
+      return; // gone with a column of its parent
+    }
+    Position at = new Position(0);
     QualifiedName name =
         new QualifiedName(at, List.of(schema.snapshot().schemaName(table.schema()), table.name()));
     AlterAction drop = new AlterAction.DropColumn(at, false, column.name(), true);

@@ -118,6 +118,8 @@ public final class AnswerCorpus {
           "search",
           "citext",
           "collations",
+          "unusual-statements",
+          "grouping-levels",
           "collation-derivation",
           "hstore",
           "text-extensions",

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 final class Grammar {
   /// All that there are.
   static final List<String> NAMES =
-      List.of("scopes", "effects", "overloads", "lists", "groups", "collations");
+      List.of("scopes", "effects", "overloads", "lists", "groups", "collations", "drops");
 
   private static final Pattern RULE = Pattern.compile("<([a-z-]+)(\\*?)>");
   private static final int REPEATS_MAX = 400;

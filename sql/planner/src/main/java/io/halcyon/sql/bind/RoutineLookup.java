@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -27,6 +28,22 @@ public record RoutineLookup(CatalogView view) {
       throw missing(object);
     }
     return found;
+  }
+
+  /// Returns what is said of the first type in a routine's signature that does not exist; null if
+  /// all do.
+  public @Nullable SqlError missingType(ObjectRef object) {
+    if (object instanceof ObjectRef.Routine(_, _, _, var parameters) && parameters != null) {
+      for (FunctionParameter parameter : parameters) {
+        TypeName type = parameter.type();
+        if (parameter.mode() != FunctionParameter.Mode.OUT
+            && !type.percentType()
+            && view.type(type.name().parts()) == null) {
+          return TypeBinder.missing(type);
+        }
+      }
+    }
+    return null;
   }
 
   /// Returns null if there is none.
@@ -95,6 +112,11 @@ public record RoutineLookup(CatalogView view) {
     ObjectRef.Routine routine = (ObjectRef.Routine) object;
     String name = String.join(".", routine.name().parts());
     List<FunctionParameter> parameters = routine.parameters();
+    List<String> parts = routine.name().parts();
+    if (parts.size() == 2 && !view.hasSchema(parts.getFirst())) {
+      return new SqlError(
+          SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(parts.getFirst()));
+    }
     return new SqlError(
         SqlState.UNDEFINED_FUNCTION,
         parameters == null

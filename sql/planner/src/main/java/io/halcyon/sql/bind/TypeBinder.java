@@ -49,12 +49,7 @@ public final class TypeBinder {
     }
     @Nullable SqlType type = catalog.type(name.name().parts());
     if (type == null) {
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT,
-          "type \"%s%s\" does not exist"
-              .formatted(
-                  String.join(".", name.name().parts()), name.arrayBounds().isEmpty() ? "" : "[]"),
-          name.at());
+      throw missing(name).at(name.at());
     }
     Domain domain = type.domain();
     if (domain != null && type.isArray() && !name.arrayBounds().isEmpty()) {
@@ -72,6 +67,14 @@ public final class TypeBinder {
       return new Typed(array, modifier);
     }
     return new Typed(type, modifier);
+  }
+
+  static SqlError missing(TypeName name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "type \"%s%s\" does not exist"
+            .formatted(
+                String.join(".", name.name().parts()), name.arrayBounds().isEmpty() ? "" : "[]"));
   }
 
   private static int modifier(Domain domain, TypeName name) {

@@ -1,0 +1,116 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of tables and domains whose expressions name an object that is being dropped. Each
+/// method returns their descriptions, or removes them and returns none if `cascade` is set.
+///
+/// @param names whether a stored expression names the object
+record ExpressionUses(Schema schema, Predicate<String> names, boolean cascade) {
+  /// Looks at all tables and domains that depend on the object.
+  ///
+  /// @param what the object, in words
+  /// @param together objects that are removed in the same statement
+  List<String> removeAll(int object, String what, Set<Integer> together) {
+    List<String> parts = new ArrayList<>();
+    for (Descriptor user : schema.snapshot().dependents(object)) {
+      if (user.id() == object || together.contains(user.id())) {
+        continue;
+      }
+      switch (schema.snapshot().find(user.id())) {
+        case TableDescriptor table ->
+            parts.addAll(
+                removeFrom(
+                    table,
+                    trigger -> in(trigger.condition()),
+                    policy -> Lists.any(policy.conditions(), each -> in(each.text()))));
+        case DomainDescriptor domain -> parts.addAll(removeFrom(domain, together));
+        case null, default -> {}
+      }
+    }
+    return Lists.map(parts, part -> part + " depends on " + what);
+  }
+
+  /// A default takes its whole domain along, as in PostgreSQL.
+  List<String> removeFrom(DomainDescriptor domain, Set<Integer> together) {
+    boolean whole = in(domain.defaultText());
+    List<CheckDescriptor> checks = Lists.filter(domain.checks(), each -> in(each.condition()));
+    List<String> parts =
+        whole
+            ? List.of("type " + domain.name())
+            : Lists.map(checks, each -> "constraint " + each.name());
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    if (whole) {
+      new TypeEditor(schema).remove(domain, true, together);
+    } else {
+      new EnumMaker(schema)
+          .changed(
+              domain.withChecks(Lists.filter(domain.checks(), each -> !checks.contains(each))));
+    }
+    return List.of();
+  }
+
+  /// @param triggers and `policies` select those that need the object
+  List<String> removeFrom(
+      TableDescriptor table, Predicate<TriggerDescriptor> triggers, Predicate<Policy> policies) {
+    List<String> parts = new ArrayList<>();
+    TableDescriptor left = table;
+    for (TriggerDescriptor trigger : Lists.filter(table.triggers(), triggers)) {
+      parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
+      left = left.replacing(trigger, null);
+    }
+    for (Policy policy : Lists.filter(table.security().policies(), policies)) {
+      parts.add(policy.described(table));
+      left = left.secured(left.security().replacing(policy, null));
+    }
+    List<ColumnDescriptor> generated = new ArrayList<>();
+    for (ColumnDescriptor column : Lists.filter(table.columns(), each -> in(each.defaultText()))) {
+      String described = "column %s of table %s".formatted(column.name(), table.name());
+      if (column.generated() == ColumnDescriptor.Generated.STORED) {
+        parts.add(described);
+        generated.add(column);
+      } else {
+        parts.add("default value for " + described);
+        left = left.changing(column.id(), known -> known.withDefault(null, known.generated()));
+      }
+    }
+    for (CheckDescriptor check : Lists.filter(table.checks(), each -> in(each.condition()))) {
+      parts.add("constraint %s on table %s".formatted(check.name(), table.name()));
+      left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
+    }
+    List<IndexDescriptor> indexes =
+        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), names));
+    indexes.forEach(index -> parts.add("index " + index.name()));
+    boolean needsIdentity =
+        Lists.any(table.columns(), each -> each.identity() && in(each.defaultText()));
+    if (!cascade || needsIdentity || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    schema.transaction().edit().put(left.next());
+    indexes.forEach(
+        index -> new Dropper(schema).remove(schema.snapshot().table(table.id()), index));
+    generated.forEach(column -> new TypeEditor(schema).removeColumn(table, column));
+    return List.of();
+  }
+
+  private boolean in(@Nullable String expression) {
+    return expression != null && names.test(expression);
+  }
+}
