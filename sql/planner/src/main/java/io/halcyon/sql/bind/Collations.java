@@ -128,23 +128,27 @@ public record Collations(Catalog catalog) {
       if (own == null && operand.type().equals(Types.NAME)) {
         name = operand;
       } else if (own != null && !lacksCollation(operand)) {
-        common = merged(common, own, operand);
+        common = merged(common, own, operand, operands);
       }
     }
     // A name has the collation "C", which its type leaves out where all texts are in that order.
     boolean nameCounts =
         name != null
-            && (catalog.defaultCollation() != null || (common != null && !name.at().stored()));
-    return name != null && nameCounts ? merged(common, Collation.C, name) : common;
+            && (catalog.defaultCollation() != null || (common != null && !areStored(operands)));
+    return name != null && nameCounts ? merged(common, Collation.C, name, operands) : common;
   }
 
-  private Collation merged(@Nullable Collation known, Collation next, BoundExpression operand) {
+  private Collation merged(
+      @Nullable Collation known,
+      Collation next,
+      BoundExpression operand,
+      List<BoundExpression> all) {
     if (known == null || strength(next).exceeds(strength(known))) {
       return next;
     }
     // Release 0.2.0 accepted different collations of one order, and stored such expressions.
     boolean same =
-        operand.at().stored() ? Collation.sameOrder(known, next) : known.oid() == next.oid();
+        known.oid() == next.oid() || (Collation.sameOrder(known, next) && areStored(all));
     if (same || strength(known).exceeds(strength(next))) {
       return known;
     }
@@ -152,6 +156,10 @@ public record Collations(Catalog catalog) {
       throw mismatch(known, next).at(operand.at());
     }
     return Collation.INDETERMINATE;
+  }
+
+  private static boolean areStored(List<BoundExpression> operands) {
+    return Lists.any(operands, each -> each.at().stored());
   }
 
   /// Which collation prevails among operands: the greatest.

@@ -116,7 +116,7 @@ record JoinBinder(
       }
       Scope.Named leftColumn = named(name, left, "left");
       Scope.Named rightColumn = named(name, right, "right");
-      List<BoundExpression> both = List.of(leftColumn.expression(), rightColumn.expression());
+      List<BoundExpression> both = List.of(placed(leftColumn), placed(rightColumn));
       SqlType common = context.coercion.commonType(both, "JOIN/USING");
       conditions.add(
           context.operators.call(OperatorName.of("="), both.getFirst(), both.getLast(), join.at()));
@@ -131,6 +131,13 @@ record JoinBinder(
       case 1 -> conditions.getFirst();
       default -> new BoundExpression.And(join.at(), List.copyOf(conditions));
     };
+  }
+
+  /// The place of a column tells whether the more lenient rules for stored texts apply to it.
+  private BoundExpression placed(Scope.Named column) {
+    return join.at().stored()
+        ? BoundTrees.placed(column.expression(), join.at())
+        : column.expression();
   }
 
   /// Returns the column that `USING` makes of two. Unless the join is full, it is one of them, with
