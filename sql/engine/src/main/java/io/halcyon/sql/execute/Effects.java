@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -28,10 +29,13 @@ final class Effects {
     VolatileCalls calls = VolatileCalls.in(evaluated);
     boolean inTurn = executor.isRowByRow() || calls.mayInteract();
 
-    if (calls.isEmpty() || !(first || inTurn)) {
+    // A user's function that fails cannot be called again for just the rows that are taken.
+    boolean spares =
+        calls.isEmpty() ? first && !UserCalls.in(evaluated).isEmpty() : first || inTurn;
+    if (!spares) {
       return step.apply(input);
     }
-    long[] wanted = {inTurn ? 0 : rowsWanted};
+    long[] wanted = {inTurn && !calls.isEmpty() ? 0 : rowsWanted};
     BatchSource rations = Sources.sliced(input, () -> Math.clamp(wanted[0], 1, Batch.ROWS));
     return Sources.mapped(
         step.apply(rations),

@@ -4,7 +4,9 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -22,6 +24,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the hash or merge join of a plan node.
 
@@ -103,14 +106,24 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     HashJoin.Inner filtered =
         first -> {
           EvaluationContext bound =
-              ahead.isComplete()
-                  ? RuntimeValues.bind(bindings, ahead.rowsFrom(first), context)
-                  : null;
+              ahead.isComplete() ? runtimeFilter(bindings, ahead.rowsFrom(first)) : null;
           return bound == null || !RuntimeValues.fitRequest(bindings, bound)
               ? all.apply(first)
               : right.narrow(executor.open(restriction.plan(), bound));
         };
     return new HashJoin(spec, ahead, filtered, null, context, memory);
+  }
+
+  /// Returns null if a value cannot be computed; the join may not need it.
+  private @Nullable EvaluationContext runtimeFilter(List<Binding> bindings, List<Batch> rows) {
+    try {
+      return RuntimeValues.bind(bindings, rows, context);
+    } catch (SqlError e) {
+      if (!e.isOfValue()) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private JoinSpec spec(JoinKind kind, Layout left, Layout right, JoinCondition condition) {
@@ -138,7 +151,8 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
         Lists.map(condition.keys(), JoinKey::type),
         residual == null
             ? null
-            : CompiledExpression.folded(residual, left.kept.size() + right.kept.size(), context),
+            : Conjunction.folded(
+                Conjuncts.of(residual), left.kept.size() + right.kept.size(), context),
         condition.search());
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.plan.logical.JoinKind;
@@ -30,7 +31,7 @@ record JoinSpec(
     List<CompiledExpression> leftKeys,
     List<CompiledExpression> rightKeys,
     List<SqlType> keyTypes,
-    @Nullable CompiledExpression residual,
+    @Nullable Conjunction residual,
     @Nullable JoinSearch partners) {
   /// Returns whether rows of the left without a partner are kept.
   boolean keepsLeft() {

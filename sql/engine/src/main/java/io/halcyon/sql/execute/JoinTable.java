@@ -1,7 +1,8 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.evaluate.KeyNumbers;
@@ -9,7 +10,6 @@ import io.halcyon.sql.execute.Partners.Candidates;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.physical.JoinSearch;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -33,7 +33,7 @@ final class JoinTable {
   // By the number of a key its first row, and by row the next one with the same key.
   private final int[] first;
   private final int[] following;
-  private final Partners.@Nullable Search search;
+  private Partners.@Nullable Search search;
   private final BitSet matched = new BitSet();
   // Of the batch of the left under way.
   private Batch left = new Batch(0, List.of());
@@ -53,9 +53,21 @@ final class JoinTable {
     this.first = new int[right.size()];
     this.following = new int[right.size()];
     JoinSearch partners = right.size() < SEARCHED_ROWS_MIN ? null : spec.partners();
-    this.search = partners == null ? null : Partners.among(partners, right, context);
+    try {
+      this.search = partners == null ? null : Partners.among(partners, right, context);
+    } catch (SqlError e) {
+      requireOfValue(e);
+    }
     if (search == null) {
       chainByKeys();
+    }
+  }
+
+  /// A search computes its operands for all rows. If one fails for a value, all pairs are tried
+  /// instead, since the join's other predicates may exclude that row.
+  private static void requireOfValue(SqlError error) {
+    if (!error.isOfValue()) {
+      throw error;
     }
   }
 
@@ -78,10 +90,22 @@ final class JoinTable {
   /// Begins with a batch of the left.
   void begin(Batch batch) {
     left = batch;
-    if (search == null) {
+    if (search != null) {
+      try {
+        searched = search.of(batch);
+      } catch (SqlError e) {
+        requireOfValue(e);
+        search = null;
+        searched = null;
+        chainByKeys();
+      }
+    }
+    if (right.size() == 0) {
+      // The keys are not needed, and might fail.
+      numbers = new int[batch.size()];
+      Arrays.fill(numbers, KeyNumbers.NONE);
+    } else if (search == null) {
       numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
-    } else {
-      searched = search.of(batch);
     }
     found = new BitSet(batch.size());
     row = -1;
@@ -143,16 +167,15 @@ final class JoinTable {
 
   private Batch passing(int[] leftRows, int[] rightRows, int count) {
     Batch both = Batches.beside(left.select(leftRows, count), right.select(rightRows, count));
-    CompiledExpression residual = spec.residual();
+    Conjunction residual = spec.residual();
     if (residual == null && spec.kind() == JoinKind.INNER) {
       return both;
     }
-    BooleanVector passes =
-        residual == null ? null : (BooleanVector) residual.evaluate(both, context);
+    boolean[] passes = residual == null ? null : residual.test(both, context);
     int[] kept = new int[count];
     int size = 0;
     for (int i = 0; i < count; i++) {
-      if (passes == null || (!passes.isNull(i) && passes.values()[i])) {
+      if (passes == null || passes[i]) {
         kept[size++] = i;
         found.set(leftRows[i]);
         matched.set(rightRows[i]);

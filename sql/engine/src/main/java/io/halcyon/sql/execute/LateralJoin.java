@@ -1,13 +1,13 @@
 package io.halcyon.sql.execute;
 
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -26,7 +26,7 @@ final class LateralJoin implements BatchSource {
   private final BatchSource left;
   private final Function<Batch, IntFunction<BatchSource>> right;
   private final BoundQuery.Join join;
-  private final @Nullable CompiledExpression condition;
+  private final Conjunction condition;
   private final int gatheredMax;
   private final EvaluationContext context;
   private int gathered = 1;
@@ -47,9 +47,8 @@ final class LateralJoin implements BatchSource {
     this.left = left;
     this.right = right;
     this.join = join;
-    BoundExpression on = join.condition();
     this.condition =
-        on == null ? null : CompiledExpression.folded(on, join.columns().size(), context);
+        Conjunction.folded(Conjuncts.of(join.condition()), join.columns().size(), context);
     this.gatheredMax = Repeatable.is(join) ? Batch.ROWS : 1;
     this.context = context;
   }
@@ -114,9 +113,7 @@ final class LateralJoin implements BatchSource {
           : null;
     }
     Batch both = Batches.beside(lefts.select(repeated(at, batch.size()), batch.size()), batch);
-    if (condition != null) {
-      both = condition.filter(both, context);
-    }
+    both = condition.filter(both, context);
     found |= both.size() > 0;
     return both;
   }

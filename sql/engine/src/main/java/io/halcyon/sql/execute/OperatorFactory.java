@@ -11,6 +11,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -49,7 +50,7 @@ final class OperatorFactory {
           Effects.sparing(
               executor,
               executor.open(input, context),
-              rows -> filtered(rows, predicates, plan.columns().size(), context),
+              rows -> filtered(rows, predicates, plan.columns(), context),
               predicates,
               wanted);
       case PhysicalOperator.Project project -> project(plan, project, context);
@@ -126,13 +127,15 @@ final class OperatorFactory {
   }
 
   private static BatchSource filtered(
-      BatchSource rows, List<BoundExpression> conditions, int width, EvaluationContext context) {
-    BatchSource source = rows;
-    for (BoundExpression condition : conditions) {
-      CompiledExpression compiled = CompiledExpression.folded(condition, width, context);
-      source = Sources.mapped(source, batch -> compiled.filter(batch, context));
+      BatchSource rows,
+      List<BoundExpression> conditions,
+      List<BoundQuery.OutputColumn> columns,
+      EvaluationContext context) {
+    if (conditions.isEmpty()) {
+      return rows;
     }
-    return source;
+    Conjunction compiled = Conjunction.folded(conditions, columns.size(), context);
+    return Sources.evaluated(rows, batch -> compiled.filter(batch, context), conditions, columns);
   }
 
   private BatchSource project(
@@ -151,7 +154,10 @@ final class OperatorFactory {
         input,
         rows ->
             filtered(
-                Sources.mapped(rows, computed), project.predicates(), compiled.size(), context),
+                Sources.evaluated(rows, computed, project.expressions(), plan.columns()),
+                project.predicates(),
+                plan.columns(),
+                context),
         project.expressions(),
         project.rowsWanted());
   }

@@ -1,7 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.value.Batch;
@@ -65,7 +65,7 @@ final class ReversedJoin implements BatchSource {
     List<Vector> columns = new ArrayList<>(pairs.columns());
     Collections.rotate(columns, spec.leftColumns().size());
     Batch rows = new Batch(pairs.size(), columns);
-    CompiledExpression residual = spec.residual();
+    Conjunction residual = spec.residual();
     return residual == null ? rows : residual.filter(rows, context);
   }
 

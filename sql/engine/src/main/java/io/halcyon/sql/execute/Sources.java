@@ -1,10 +1,12 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
@@ -57,6 +59,47 @@ public final class Sources {
           }
         }
         return null;
+      }
+
+      @Override
+      public void close() {
+        input.close();
+      }
+    };
+  }
+
+  /// As {@link #mapped}, for a step that evaluates expressions. If it fails for a row, the results
+  /// of the rows before are returned first.
+  static BatchSource evaluated(
+      BatchSource input,
+      UnaryOperator<Batch> step,
+      List<BoundExpression> expressions,
+      List<OutputColumn> columns) {
+    return new BatchSource() {
+      private @Nullable SqlError failure;
+
+      @Override
+      public @Nullable Batch next() {
+        if (failure != null) {
+          throw failure;
+        }
+        for (Batch rows = input.next(); rows != null; rows = input.next()) {
+          Batch results = apply(rows);
+          if (results.size() > 0) {
+            return results;
+          }
+        }
+        return null;
+      }
+
+      private Batch apply(Batch rows) {
+        try {
+          return step.apply(rows);
+        } catch (SqlError e) {
+          RowByRowRetry retry = RowByRowRetry.of(rows, step, e, expressions);
+          failure = retry.error();
+          return retry.rows(columns);
+        }
       }
 
       @Override

@@ -14,7 +14,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.TableProfile;
@@ -207,10 +207,8 @@ public final class SystemTables implements Tables {
     List<OutputColumn> columns = relation.outputs();
     Batch rows =
         read.computeIfAbsent(relation.id(), id -> Batches.of(rows(id, context.session()), columns));
-    for (BoundExpression condition : access.conditions()) {
-      if (rows.size() > 0) {
-        rows = CompiledExpression.folded(condition, columns.size(), context).filter(rows, context);
-      }
+    if (rows.size() > 0) {
+      rows = Conjunction.folded(access.conditions(), columns.size(), context).filter(rows, context);
     }
     List<Vector> wanted = new ArrayList<>();
     for (int column : access.columns()) {

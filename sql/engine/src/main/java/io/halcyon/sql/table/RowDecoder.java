@@ -1,14 +1,13 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.ValuesApart;
 import io.halcyon.sql.encoding.ValuesApart.Pointer;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Page;
@@ -80,20 +79,22 @@ final class RowDecoder {
 
   /// Returns the first row of a page, or none if it does not meet some conditions. What it has
   /// apart is read only when it comes to that.
-  Batch met(Page page, List<BoundExpression> conditions, List<CompiledExpression> compiled) {
+  Batch met(Page page, Conjunction conditions) {
     Map<Integer, Pointer> unread = rows.apart().among(page.values().getFirst(), slots);
     Batch row = decoded(rows, page.first(1), slots, (_, _) -> null);
     // The values of the row before are kept by now, or gone.
     context.room().evaluating(row);
-    for (int i = 0; i < conditions.size(); i++) {
-      Set<Integer> looked = new HashSet<>();
-      BoundTrees.addColumns(conditions.get(i), looked);
-      row = compiled.get(i).filter(with(row, looked, unread, page.lock()), context);
-      if (row.size() == 0) {
-        return row;
-      }
-    }
-    return with(row, Set.copyOf(unread.keySet()), unread, page.lock());
+    Batch[] loaded = {row};
+    Batch met =
+        conditions.filter(
+            row,
+            (_, predicate, compiled) -> {
+              Set<Integer> looked = new HashSet<>();
+              BoundTrees.addColumns(predicate, looked);
+              loaded[0] = with(loaded[0], looked, unread, page.lock());
+              return compiled.filter(loaded[0], context);
+            });
+    return met.size() == 0 ? met : with(met, Set.copyOf(unread.keySet()), unread, page.lock());
   }
 
   private Batch with(

@@ -7,8 +7,9 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.value.Batch;
@@ -45,14 +46,16 @@ final class RowSource implements BatchSource {
   private final int width;
   private final boolean raw;
   private final RowDecoder decoder;
-  private final List<CompiledExpression> conditions;
+  private final Conjunction conditions;
   private @Nullable EntrySieve sieve;
   private @Nullable RowLocker locker;
   private boolean shardsHelp;
   private ShardWork work = ShardWork.NONE;
   // Made when a range turns out to be long: that costs more than a short one does.
   private @Nullable ShardRows shards;
-  private List<CompiledExpression> leftToCheck = List.of();
+  private Conjunction leftToCheck = Conjunction.TRUE;
+  // Raised once the rows before the one that has failed have been taken.
+  private @Nullable SqlError failure;
   private boolean atShards;
   private boolean shardsSearch;
   private @Nullable ShardSearch search;
@@ -93,11 +96,7 @@ final class RowSource implements BatchSource {
       layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     }
     this.decoder = new RowDecoder(transaction, layout.rows(), needed, width, context);
-    List<CompiledExpression> compiled = new ArrayList<>();
-    for (BoundExpression condition : access.conditions()) {
-      compiled.add(CompiledExpression.folded(condition, width, context));
-    }
-    this.conditions = compiled;
+    this.conditions = Conjunction.folded(access.conditions(), width, context);
     if (fetches) {
       hint(Batch.ROWS);
     }
@@ -175,7 +174,7 @@ final class RowSource implements BatchSource {
   private ShardRows shards() {
     if (shards == null) {
       shards = ShardRows.of(transaction, index, access, work, context);
-      leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
+      leftToCheck = Conjunction.of(shards.left(), width);
     }
     return shards;
   }
@@ -204,9 +203,12 @@ final class RowSource implements BatchSource {
       counter.started();
     }
     while (true) {
+      if (failure != null) {
+        throw failure;
+      }
       Batch evaluated = shardsHelp ? fromShards() : null;
       if (evaluated != null) {
-        Batch rows = checked(evaluated, leftToCheck);
+        Batch rows = leftToCheck.filter(evaluated, context);
         if (rows.size() > 0) {
           return projected(rows);
         }
@@ -227,7 +229,8 @@ final class RowSource implements BatchSource {
       counter.matched(rows.size());
       if (locker != null && page.lock() == null && rows.size() > 0) {
         RowLocker.Locked locked = locker.lock(rows);
-        rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
+        rows =
+            locked.changed().isEmpty() ? locked.rows() : conditions.filter(locked.rows(), context);
       }
 
       if (rows.size() > 0) {
@@ -272,10 +275,18 @@ final class RowSource implements BatchSource {
     examined += Math.max(1, count);
     undecoded = page.after(Math.max(1, count));
     if (count == 0) {
-      return decoder.met(page, access.conditions(), conditions);
+      return decoder.met(page, conditions);
     }
     EntryLayout holder = fetches ? layout.rows() : index;
-    return checked(decoder.decoded(holder, page.first(count)), conditions);
+    Batch rows = decoder.decoded(holder, page.first(count));
+    try {
+      return conditions.filter(rows, context);
+    } catch (SqlError e) {
+      RowByRowRetry retry =
+          RowByRowRetry.of(rows, row -> conditions.filter(row, context), e, access.conditions());
+      failure = retry.error();
+      return retry.rows(access.relation().outputs());
+    }
   }
 
   private EntrySource.@Nullable Page nextPage() {
@@ -313,16 +324,6 @@ final class RowSource implements BatchSource {
     List<KeyRange> keys = search.next(StoredRowLocker.CHANGES_LOCKED_MAX);
     search = keys.isEmpty() ? null : search;
     return keys;
-  }
-
-  private Batch checked(Batch rows, List<CompiledExpression> by) {
-    Batch met = rows;
-    for (CompiledExpression condition : by) {
-      if (met.size() > 0) {
-        met = condition.filter(met, context);
-      }
-    }
-    return met;
   }
 
   private Batch projected(Batch rows) {

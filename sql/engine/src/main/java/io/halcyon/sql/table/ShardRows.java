@@ -18,6 +18,7 @@ import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
@@ -90,13 +91,28 @@ final class ShardRows implements BatchSource {
     int columns = index.table().columns().size();
     List<BoundExpression> sent = new ArrayList<>();
     List<BoundExpression> left = new ArrayList<>();
+    // What was sent, as the router would evaluate it.
+    List<BoundExpression> originals = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
       BoundExpression answered = KnownSubqueries.answered(folded, context);
-      if (checks && (work.samples() || ExpressionCodec.writes(answered, columns))) {
+      // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
+      if (checks
+          && (work.samples()
+              || (ExpressionCodec.writes(answered, columns)
+                  && (left.isEmpty() || !Fallibility.dependsOnRow(folded))))) {
         sent.add(answered);
-      } else {
-        left.add(folded);
+        originals.add(folded);
+        continue;
+      }
+      left.add(folded);
+      if (!Fallibility.dependsOnRow(folded)) {
+        for (int i = sent.size() - 1; i >= 0; i--) {
+          if (Fallibility.dependsOnRow(originals.get(i))) {
+            sent.remove(i);
+            left.add(originals.remove(i));
+          }
+        }
       }
     }
     Fragment.Groups groups = states == null || !left.isEmpty() ? null : groups(states, context);

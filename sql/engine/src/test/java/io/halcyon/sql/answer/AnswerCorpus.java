@@ -95,6 +95,7 @@ public final class AnswerCorpus {
           "privileges",
           "column-privileges",
           "grant-options",
+          "guards",
           "bodies",
           "definitions",
           "inverted",

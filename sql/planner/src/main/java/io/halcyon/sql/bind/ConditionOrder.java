@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// Puts the cheap parts of a condition first, as PostgreSQL's planner does. SQL promises no order,
 /// but statements rely on that one: `v::int > 5 AND kind = 'number'` converts only numbers there.
 /// Stateless.
-final class ConditionOrder {
+public final class ConditionOrder {
   /// PostgreSQL hashes longer lists, at the cost of two calls.
   private static final int HASHED_ELEMENTS_MIN = 9;
 
@@ -23,7 +23,7 @@ final class ConditionOrder {
 
   /// Returns a condition whose parts are in the order of their costs; equal ones stay in theirs,
   /// and all if one is volatile.
-  static BoundExpression cheapFirst(BoundExpression condition) {
+  public static BoundExpression cheapFirst(BoundExpression condition) {
     if (!(condition instanceof BoundExpression.And and) || !Repeatable.is(condition)) {
       return condition;
     }

@@ -458,6 +458,16 @@ public final class BoundTrees {
     return InnerRewriting.rewriteExpression(expression, change);
   }
 
+  /// Returns a query for a nearest outer row whose columns are in other places.
+  public static BoundQuery remapOuterRow(BoundQuery query, IntUnaryOperator place) {
+    return InnerRewriting.rewrite(
+        query,
+        (inner, levels) ->
+            inner instanceof BoundExpression.Column column && column.levelsUp() == levels
+                ? shifted(column, place.applyAsInt(column.index()) - column.index())
+                : null);
+  }
+
   /// Returns the type that a value has as a field. A literal is text, unless the row is converted
   /// before it is made.
   public static SqlType typeOfField(BoundExpression value) {

@@ -18,7 +18,7 @@ import io.halcyon.sql.encoding.ValuesApart;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
-import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.memory.Footprint;
@@ -71,7 +71,7 @@ public final class FragmentRun {
   private final byte[] layout;
   private final EntryLayout entries;
   private final EvaluationContext context;
-  private final List<CompiledExpression> conditions = new ArrayList<>();
+  private final Conjunction conditions;
   private final List<SqlType> types;
   private final Set<Integer> needed;
   private final Set<Integer> outputs;
@@ -117,7 +117,7 @@ public final class FragmentRun {
             },
             List.of(),
             new Room(going));
-    fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
+    this.conditions = Conjunction.of(fragment.conditions(), width);
     this.types = fragment.types();
     this.needed = needed(fragment);
     this.outputs = outputs(fragment);
@@ -357,11 +357,7 @@ public final class FragmentRun {
     }
     Batch batch = new Batch(read.rows(), columns);
     computedBytes = 0;
-    for (CompiledExpression condition : conditions) {
-      if (batch.size() > 0) {
-        batch = condition.filter(batch, context);
-      }
-    }
+    batch = conditions.filter(batch, context);
     readRows += read.rows();
     matchedRows += batch.size();
     return batch;

@@ -5,12 +5,12 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.evaluate.KeyNumbers;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ final class JoinProbe {
   private final List<SqlType> keyTypes;
   private final List<CompiledExpression> leftKeys;
   private final List<CompiledExpression> rightKeys;
-  private final List<CompiledExpression> residual;
+  private final Conjunction residual;
 
   // In a left join its last row is all NULL.
   private Batch right = Batch.SINGLE_ROW;
@@ -61,8 +61,7 @@ final class JoinProbe {
     this.keyTypes = Lists.map(step.leftKeys(), BoundExpression::type);
     this.leftKeys = Lists.map(step.leftKeys(), key -> CompiledExpression.of(key, leftWidth));
     this.rightKeys = Lists.map(step.rightKeys(), key -> CompiledExpression.of(key, rightWidth));
-    this.residual =
-        Lists.map(step.residual(), each -> CompiledExpression.of(each, leftWidth + rightWidth));
+    this.residual = Conjunction.of(step.residual(), leftWidth + rightWidth);
   }
 
   /// Replaces the right rows.
@@ -110,8 +109,8 @@ final class JoinProbe {
         return null;
       }
     }
-    for (CompiledExpression predicate : residual) {
-      pairs = passing(left, pairs, predicate);
+    if (!residual.isEmpty()) {
+      pairs = passing(left, pairs);
     }
     Pairs results = kind == JoinStep.Kind.INNER ? pairs : forEachLeftRow(pairs, left.size());
     List<Batch> joined = new ArrayList<>();
@@ -121,13 +120,13 @@ final class JoinProbe {
     return joined;
   }
 
-  private Pairs passing(Batch left, Pairs candidates, CompiledExpression predicate) {
+  private Pairs passing(Batch left, Pairs candidates) {
     Pairs passing = new Pairs();
     for (int from = 0; from < candidates.count; from += Batch.ROWS) {
       Batch both = slice(left, candidates, from, true);
-      BooleanVector passes = (BooleanVector) predicate.evaluate(both, context);
+      boolean[] passes = residual.test(both, context);
       for (int i = 0; i < both.size(); i++) {
-        if (passes.values()[i] && !passes.isNull(i)) {
+        if (passes[i]) {
           passing.add(candidates.left[from + i], candidates.right[from + i]);
         }
       }

@@ -157,6 +157,17 @@ public final class Conjuncts {
     return BoundTrees.replaceChildren(expression, child -> substitute(child, replacement));
   }
 
+  /// As {@link #substitute}, in the expression's subqueries too.
+  public static BoundExpression inline(BoundExpression expression, List<BoundExpression> columns) {
+    return BoundTrees.replaceColumns(
+        expression,
+        reference -> {
+          BoundExpression.Column column = (BoundExpression.Column) reference;
+          return BoundExpression.Relabel.collatingLike(
+              column.type(), BoundTrees.raise(columns.get(column.index()), column.levelsUp()));
+        });
+  }
+
   /// Returns the columns of the row that any of some expressions reads.
   public static BitSet columns(List<? extends BoundExpression> expressions) {
     BitSet found = new BitSet();

@@ -14,7 +14,8 @@ public final class Guards {
   private Guards() {}
 
   /// Returns the conditions of a join, with what those compute of one side that compare both made
-  /// to depend on the conditions before them which are about that side alone.
+  /// to depend on the conditions about that side alone: those before them, and those that cannot
+  /// fail.
   public static List<BoundExpression> around(List<BoundExpression> on, int leftWidth) {
     return around(on, List.of(), leftWidth);
   }
@@ -22,18 +23,27 @@ public final class Guards {
   private static List<BoundExpression> around(
       List<BoundExpression> conditions, List<BoundExpression> given, int leftWidth) {
     List<BoundExpression> before = new ArrayList<>(given);
+    for (BoundExpression condition : conditions) {
+      if (isGuard(condition, leftWidth) && !Fallibility.dependsOnRow(condition)) {
+        before.add(condition);
+      }
+    }
     List<BoundExpression> all = new ArrayList<>();
     for (BoundExpression condition : conditions) {
       if (isOfBoth(condition, leftWidth)) {
         all.add(guarded(condition, before, leftWidth));
       } else {
         all.add(condition);
-        if (Conjuncts.movable(condition)) {
+        if (isGuard(condition, leftWidth) && Fallibility.dependsOnRow(condition)) {
           before.add(condition);
         }
       }
     }
     return all;
+  }
+
+  private static boolean isGuard(BoundExpression condition, int leftWidth) {
+    return !isOfBoth(condition, leftWidth) && Conjuncts.movable(condition);
   }
 
   private static BoundExpression guarded(
@@ -52,10 +62,7 @@ public final class Guards {
       List<BoundExpression> before, BoundExpression value, int leftWidth) {
     boolean left = isOfLeft(value, leftWidth);
     List<BoundExpression> guards = Lists.filter(before, each -> isOfLeft(each, leftWidth) == left);
-    if (guards.isEmpty()
-        || Comparisons.isColumn(value)
-        || Conjuncts.columns(value).isEmpty()
-        || isOfBoth(value, leftWidth)) {
+    if (guards.isEmpty() || !Fallibility.dependsOnRow(value) || isOfBoth(value, leftWidth)) {
       return value;
     }
     return new BoundExpression.Case(

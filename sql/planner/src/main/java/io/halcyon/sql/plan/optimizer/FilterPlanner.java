@@ -42,11 +42,13 @@ record FilterPlanner(Planner planner) {
             && filter.input() instanceof BoundQuery.Scan scan
             && scan.locks()
             && VolatileCalls.in(conjuncts).leaveNoTrace();
+
     for (BoundExpression conjunct : conjuncts) {
-      if (beforeLocks || planner.rules().isPushable(conjunct)) {
+      if (beforeLocks || planner.rules().isPushable(conjunct, conjuncts)) {
         plain.add(conjunct);
         continue;
       }
+      boolean guarded = planner.rules().isGuarded(conjunct, conjuncts);
       SubqueryToSemiJoin join =
           planner.context().isEnabled(RuleName.SUBQUERY_TO_SEMI_JOIN)
               ? SubqueryToSemiJoin.of(conjunct, filter.columns().size())
@@ -54,8 +56,16 @@ record FilterPlanner(Planner planner) {
       if (join != null) {
         joins.add(join);
       } else {
-        (Conjuncts.movable(conjunct) ? plain : last).add(conjunct);
+        (Conjuncts.movable(conjunct) && !guarded ? plain : last).add(conjunct);
       }
+    }
+    if (!last.isEmpty()) {
+      // Any of the last conjuncts may guard the key of a semi join.
+      int width = filter.columns().size();
+      List<SubqueryToSemiJoin> fallible =
+          Lists.filter(joins, join -> join.hasFallibleLeftKey(width));
+      joins.removeAll(fallible);
+      fallible.forEach(join -> last.add(join.condition()));
     }
     if (joins.isEmpty() && last.isEmpty()) {
       return plain(filter.input(), plain, required);

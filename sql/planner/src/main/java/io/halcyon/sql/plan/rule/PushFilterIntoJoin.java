@@ -37,7 +37,8 @@ final class PushFilterIntoJoin implements Rule {
     int leftWidth = join.left().columns().size();
     List<BoundExpression> pushed = new ArrayList<>();
     List<BoundExpression> kept = new ArrayList<>();
-    for (BoundExpression conjunct : Conjuncts.of(condition)) {
+    List<BoundExpression> conjuncts = Conjuncts.of(condition);
+    for (BoundExpression conjunct : conjuncts) {
       BitSet columns = Conjuncts.columns(conjunct);
       boolean fits =
           switch (join.kind()) {
@@ -46,7 +47,7 @@ final class PushFilterIntoJoin implements Rule {
             case RIGHT -> !join.lateral() && columns.nextSetBit(0) >= leftWidth;
             case FULL -> false;
           };
-      (fits && context.isPushable(conjunct) ? pushed : kept).add(conjunct);
+      (fits && context.isPushable(conjunct, conjuncts) ? pushed : kept).add(conjunct);
     }
     return pushed.isEmpty() ? null : LogicalPlans.filter(push(join, pushed), kept);
   }

@@ -6,12 +6,14 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// Pushes predicates into both inputs of `UNION`, `INTERSECT` and `EXCEPT`.
+/// Pushes predicates into both inputs of `UNION`, `INTERSECT` and `EXCEPT`. One that can fail stays
+/// above the last two, which remove rows.
 ///
 /// ```
 /// Filter[p](Union(a, b))  =>  Union(Filter[p](a), Filter[p](b))
@@ -34,6 +36,7 @@ final class PushFilterThroughSetOperation implements Rule {
   /// is to be subtracted.
   private static boolean goesBelow(BoundExpression condition, BoundQuery.SetOperation set) {
     return Conjuncts.movable(condition)
+        && (set.operator() == Query.SetOperator.UNION || !Fallibility.dependsOnRow(condition))
         && ((set.all() && set.operator() == Query.SetOperator.UNION)
             || !Comparisons.readsNondeterministic(condition))
         && (set.operator() != Query.SetOperator.EXCEPT

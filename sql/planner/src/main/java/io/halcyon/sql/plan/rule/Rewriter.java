@@ -11,7 +11,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Turns a bound query into a logical plan: from the root down, it applies the first matching rule
-/// to each node until none matches. Serves one plan.
+/// to each node until none matches. On the way back it applies {@link PullUpProjection}. Serves one
+/// plan.
 
 public final class Rewriter {
   private static final List<Rule> RULES =
@@ -54,6 +55,11 @@ public final class Rewriter {
         inputs.add(rewrite(input));
       }
       plan = inputs.isEmpty() ? plan : LogicalPlans.withInputs(plan, inputs);
+      BoundQuery pulled =
+          context.planning().isEnabled(RuleName.PULL_UP_PROJECTION)
+              ? PullUpProjection.apply(plan)
+              : null;
+      plan = pulled == null ? plan : pulled;
       rewritten.put(query, plan);
       rewritten.put(plan, plan);
     }

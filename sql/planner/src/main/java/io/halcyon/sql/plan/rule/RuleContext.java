@@ -1,13 +1,17 @@
 package io.halcyon.sql.plan.rule;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.ConditionOrder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.PlanningContext;
 import java.util.ArrayList;
@@ -30,6 +34,28 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
             && estimator.ofSubquery(subquery.query()).rows() > IN_LIST_ROWS_MAX);
   }
 
+  /// As {@link #isPushable(BoundExpression)}, for one of the conjuncts of a filter.
+  public boolean isPushable(BoundExpression predicate, List<BoundExpression> conjuncts) {
+    return isPushable(predicate) && !isGuarded(predicate, conjuncts);
+  }
+
+  /// Returns whether a predicate must wait for a volatile or correlated conjunct. Those come last
+  /// in PostgreSQL too, but ahead of an `IN` subquery, which is a join there; and a function in SQL
+  /// that validates a text is inlined there, and so precedes the text's conversion.
+  public boolean isGuarded(BoundExpression predicate, List<BoundExpression> conjuncts) {
+    if (predicate instanceof QuantifiedArray in && in.array() instanceof Subquery) {
+      return Fallibility.dependsOnRow(in) && Lists.any(conjuncts, each -> !Conjuncts.movable(each));
+    }
+    return conjuncts.size() > 1
+        && BoundTrees.has(predicate, BoundExpression.TextConversion.class)
+        && Lists.any(
+            conjuncts.subList(0, conjuncts.indexOf(predicate)),
+            guard ->
+                !Conjuncts.movable(guard)
+                    && !UserCalls.in(List.of(guard)).isEmpty()
+                    && Conjuncts.columns(guard).intersects(Conjuncts.columns(predicate)));
+  }
+
   /// Pushes a filter's conjuncts into all inputs of the node below it; returns null if none can go.
   ///
   /// @param below rewrites a conjunct for these inputs, or returns null if it must stay
@@ -37,8 +63,9 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
       Filter filter, Function<BoundExpression, @Nullable BoundExpression> below) {
     List<BoundExpression> pushed = new ArrayList<>();
     List<BoundExpression> kept = new ArrayList<>();
-    for (BoundExpression conjunct : Conjuncts.of(filter.condition())) {
-      BoundExpression rewritten = isPushable(conjunct) ? below.apply(conjunct) : null;
+    List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
+    for (BoundExpression conjunct : conjuncts) {
+      BoundExpression rewritten = isPushable(conjunct, conjuncts) ? below.apply(conjunct) : null;
       if (rewritten == null) {
         kept.add(conjunct);
       } else {
@@ -48,8 +75,10 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
     if (pushed.isEmpty()) {
       return null;
     }
+    // A predicate that has taken in the expression of a column costs more than it did.
+    BoundExpression ordered = ConditionOrder.cheapFirst(Conjuncts.all(pushed));
     List<BoundQuery> inputs =
-        Lists.map(LogicalPlans.inputs(filter.input()), input -> LogicalPlans.filter(input, pushed));
+        Lists.map(LogicalPlans.inputs(filter.input()), input -> new Filter(input, ordered));
     return LogicalPlans.filter(LogicalPlans.withInputs(filter.input(), inputs), kept);
   }
 }

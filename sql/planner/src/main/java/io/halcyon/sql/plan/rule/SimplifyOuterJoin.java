@@ -73,10 +73,12 @@ final class SimplifyOuterJoin implements Rule {
     };
   }
 
-  private static boolean isNull(BoundExpression value, IntPredicate absent) {
+  /// Returns whether a value is NULL where some columns are.
+  static boolean isNull(BoundExpression value, IntPredicate absent) {
     return switch (value) {
       case BoundExpression.Column column -> column.levelsUp() == 0 && absent.test(column.index());
       case BoundExpression.Relabel relabel -> isNull(relabel.operand(), absent);
+      case BoundExpression.TextConversion cast -> isNull(cast.operand(), absent);
       case BoundExpression.Not not -> isNull(not.operand(), absent);
       case BoundExpression.Call call ->
           call.function().strict()

@@ -7,10 +7,13 @@ import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.QueryParts;
 import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.LogicalPlans;
@@ -47,10 +50,22 @@ public record SubqueryToSemiJoin(
               && Operators.isEquality(in.function().id())
               && Conjuncts.movable(in.left())
               && in.array() instanceof Subquery subquery
-              && hasRowForEachElement(in, subquery) ->
+              && hasRowForEachElement(in, subquery)
+              && !canFailForOtherRows(subquery.query()) ->
           of(condition, JoinKind.SEMI, subquery.query(), member(in, subquery.query()), width);
       default -> null;
     };
+  }
+
+  /// A join evaluates the subquery for all its rows, also those that no outer row selects. A
+  /// batched subquery does too, but it falls back to execution for each row.
+  private static boolean canFailForOtherRows(BoundQuery query) {
+    return !OuterReferences.columns(query).isEmpty() && canFail(query);
+  }
+
+  private static boolean canFail(BoundQuery query) {
+    return Lists.any(QueryParts.expressions(query), Fallibility::dependsOnRow)
+        || Lists.any(LogicalPlans.inputs(query), SubqueryToSemiJoin::canFail);
   }
 
   /// A subquery may instead give the whole array as its one value, or rows that are arrays.
@@ -126,6 +141,11 @@ public record SubqueryToSemiJoin(
       equalities.add(Comparisons.call(Objects.requireNonNull(key.function()), right, key.left()));
     }
     return new SubqueryToSemiJoin(condition, kind, distinct, equalities);
+  }
+
+  /// Returns whether the join computes a key of its left rows that can fail.
+  public boolean hasFallibleLeftKey(int width) {
+    return Lists.any(JoinKey.among(on, width), key -> Fallibility.dependsOnRow(key.left()));
   }
 
   public boolean hasOnlyKeys(int width) {
