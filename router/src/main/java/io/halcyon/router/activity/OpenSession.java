@@ -14,6 +14,7 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// use its {@link #control} and {@link #terminate} it.
 public final class OpenSession implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OpenSession.class);
-  private static final ThreadLocal<@Nullable OpenSession> OF_THREAD = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable OpenSession> OF_THREAD =
+      StackDepth.sessionLocal(new ThreadLocal<>());
 
   /// PostgreSQL's `track_activity_query_size`.
   private static final int STATEMENT_CHARS_MAX = 1_024;

@@ -6,6 +6,7 @@ import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.WaitTimer;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Begun and closed by the session's thread; any thread may ask for a report.
 public final class RunningStatement implements AutoCloseable {
-  private static final ThreadLocal<@Nullable RunningStatement> OF_THREAD = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable RunningStatement> OF_THREAD =
+      StackDepth.sessionLocal(new ThreadLocal<>());
 
   private final StatementLog log;
   private final PhysicalClock clock;

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// called; and what the innermost may do without upsetting the others (docs/adr/0072). Owned by the
 /// session's thread.
 final class Callers {
-  private static final int CALLS_UNCOUNTED = 2;
 
   private final Deque<Caller> running = new ArrayDeque<>();
   private final LongUnaryOperator snapshots;
@@ -34,7 +33,7 @@ final class Callers {
 
   /// A statement.
   static final class Caller {
-    private final Thread thread = Thread.currentThread();
+    private final Thread thread = StackDepth.sessionThread();
     private final boolean usesTables;
     private final Reach allowed;
     private final SessionContext context;
@@ -240,7 +239,7 @@ final class Callers {
   <R extends @Nullable Object> R call(
       Routine routine, java.util.function.Function<Caller, R> body) {
     Caller caller = running.peek();
-    if (caller == null || !caller.thread.equals(Thread.currentThread())) {
+    if (caller == null || !caller.thread.equals(StackDepth.sessionThread())) {
       throw SqlError.unsupported(
           "a call of function \"%s\" here".formatted(routine.descriptor().name()));
     }
@@ -250,9 +249,7 @@ final class Callers {
               .formatted(
                   routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
     }
-    if (running.size() > CALLS_UNCOUNTED) {
-      StackDepth.requireRoom();
-    }
+
     Routine before = caller.called;
     caller.called = routine;
     try {

@@ -29,7 +29,6 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
@@ -106,7 +105,7 @@ final class SealedEngine implements EngineSession {
     @Override
     public @Nullable Object call(
         int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
-      StackDepth.requireRoom();
+
       Authority.of(catalog, above.user()).require(Privilege.EXECUTE, function);
       return above.services().run(catalog.routines().of(function).taking(types), arguments, null);
     }

@@ -68,6 +68,13 @@ final class FunctionRunner {
   /// See {@link SessionServices#call}.
   static @Nullable Object run(
       BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    return host.session()
+        .stackDepth
+        .<@Nullable Object>call(() -> runWithSettings(host, routine, arguments, firing));
+  }
+
+  private static @Nullable Object runWithSettings(
+      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
     Map<String, String> own = routine.descriptor().settings();
     String definer = routine.definer();
     if (own.isEmpty() && definer == null) {

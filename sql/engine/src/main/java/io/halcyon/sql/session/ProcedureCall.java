@@ -14,7 +14,6 @@ import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,7 +97,7 @@ record ProcedureCall(
 
   /// Runs the body, and returns what goes out.
   BlockQueries.Result run() {
-    StackDepth.requireRoom();
+
     Object result = FunctionRunner.run(host, procedure, arguments, null);
     List<OutputColumn> columns = columns(procedure);
     if (columns.isEmpty()) {

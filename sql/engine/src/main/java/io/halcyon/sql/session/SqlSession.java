@@ -22,6 +22,7 @@ import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -68,6 +69,8 @@ public final class SqlSession implements AutoCloseable {
   private final Notices notices = new Notices();
   private final SessionStatistics statistics = new SessionStatistics(this);
   private State state = State.IDLE;
+
+  final StackDepth stackDepth = new StackDepth();
 
   /// The innermost function or procedure whose body is being run.
   @Nullable FunctionDescriptor runningFunction;

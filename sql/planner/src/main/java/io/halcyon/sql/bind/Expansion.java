@@ -29,6 +29,7 @@ final class Expansion {
   private static final Position NOWHERE = new Position(0);
 
   private final IdentityHashMap<CommonTable.Definition, Long> tables = new IdentityHashMap<>();
+  final NestingDepth depth = new NestingDepth();
   private int characters;
   private long made;
   private long shared;

@@ -114,7 +114,8 @@ final class FromBinder {
 
   private Item unmarked(TableRef item) {
     return switch (item) {
-      case TableRef.Relation relation -> new Item(relation(relation), false);
+      case TableRef.Relation relation ->
+          new Item(context.expansion.depth.relation(() -> relation(relation)), false);
       case TableRef.Subquery subquery when subquery.lateral() ->
           Item.seeingPreceding(seeingPreceding(Clause.FROM, () -> subquery(subquery)));
       case TableRef.Subquery subquery -> new Item(subquery(subquery), false);

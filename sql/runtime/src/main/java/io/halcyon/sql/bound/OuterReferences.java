@@ -1,5 +1,6 @@
 package io.halcyon.sql.bound;
 
+import io.halcyon.core.runtime.Lists;
 import java.util.BitSet;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -30,9 +31,24 @@ public final class OuterReferences {
 
   /// Returns whether a query looks at rows that are more than `level` levels up.
   public static boolean in(BoundQuery query, int level) {
-    return QueryParts.expressions(query).stream().anyMatch(expression -> in(expression, level))
-        || QueryParts.inputs(query).stream()
-            .anyMatch(input -> in(input.query(), level + input.levels()));
+    for (BoundExpression expression : QueryParts.expressions(query)) {
+      if (in(expression, level)) {
+        return true;
+      }
+    }
+    for (QueryParts.Input input : QueryParts.inputs(query)) {
+      if (in(input.query(), level + input.levels())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns whether a query looks at the row that is just `level` levels up.
+  public static boolean at(BoundQuery query, int level) {
+    BitSet found = new BitSet();
+    collect(query, level, column -> found.set(column.index()));
+    return !found.isEmpty();
   }
 
   /// Returns the columns that a query looks at of the row right around it.
@@ -79,8 +95,8 @@ public final class OuterReferences {
   @SuppressWarnings("ReferenceEquality") // recursions may look alike
   public static boolean toRecursion(BoundQuery query, BoundQuery.Working working) {
     return query == working
-        || QueryParts.expressions(query).stream().anyMatch(each -> toRecursion(each, working))
-        || QueryParts.inputs(query).stream().anyMatch(input -> toRecursion(input.query(), working));
+        || Lists.any(QueryParts.expressions(query), each -> toRecursion(each, working))
+        || Lists.any(QueryParts.inputs(query), input -> toRecursion(input.query(), working));
   }
 
   private static boolean toRecursion(BoundExpression expression, BoundQuery.Working working) {

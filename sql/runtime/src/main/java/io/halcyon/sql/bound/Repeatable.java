@@ -1,5 +1,6 @@
 package io.halcyon.sql.bound;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Function;
 import java.util.Set;
 
@@ -24,8 +25,8 @@ public final class Repeatable {
     return query instanceof BoundQuery.Limit
         || query instanceof BoundQuery.DistinctOn
         || query instanceof BoundQuery.Windows
-        || QueryParts.expressions(query).stream().anyMatch(Repeatable::mindsOrder)
-        || QueryParts.inputs(query).stream().anyMatch(input -> mindsOrder(input.query()));
+        || Lists.any(QueryParts.expressions(query), Repeatable::mindsOrder)
+        || Lists.any(QueryParts.inputs(query), input -> mindsOrder(input.query()));
   }
 
   private static boolean mindsOrder(BoundExpression expression) {
@@ -53,9 +54,9 @@ public final class Repeatable {
       case BoundQuery.Scan scan -> scan.lock() != null;
       case BoundQuery.Changed _, BoundQuery.Working _ -> onPassingRows;
       default ->
-          QueryParts.expressions(query).stream().anyMatch(each -> depends(each, onPassingRows))
-              || QueryParts.inputs(query).stream()
-                  .anyMatch(input -> depends(input.query(), onPassingRows));
+          Lists.any(QueryParts.expressions(query), each -> depends(each, onPassingRows))
+              || Lists.any(
+                  QueryParts.inputs(query), input -> depends(input.query(), onPassingRows));
     };
   }
 

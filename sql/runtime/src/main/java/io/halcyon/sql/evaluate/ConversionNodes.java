@@ -1,8 +1,11 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -13,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Conversions that no function does.
 final class ConversionNodes {
+  private static final int ROW_DEPTH_MAX = 1_000;
+
   private ConversionNodes() {}
 
   /// The same values as another type: between `integer` and `oid` their array changes.
@@ -77,6 +82,10 @@ final class ConversionNodes {
   }
 
   static Node row(List<Node> fields, List<String> names, List<SqlType> types) {
+    // Only the type `record` lets a recursive query or a loop nest rows without end.
+    boolean nests =
+        Lists.any(
+            types, type -> (type.isArray() ? Types.elementOf(type) : type).equals(Types.RECORD));
     return (batch, context) -> {
       List<Vector> values = fields.stream().map(field -> field.evaluate(batch, context)).toList();
       VectorBuilder result = new VectorBuilder(Carrier.OBJECT, batch.size());
@@ -85,10 +94,27 @@ final class ConversionNodes {
         for (int i = 0; i < here.length; i++) {
           here[i] = values.get(i).get(row);
         }
+        if (nests) {
+          requireShallow(here, 1);
+        }
         result.add(new Row(names, types, here));
       }
       return result.build();
     };
+  }
+
+  private static void requireShallow(@Nullable Object[] values, int depth) {
+    if (depth > ROW_DEPTH_MAX) {
+      throw SqlError.tooDeep()
+          .withDetail("Rows can be nested %d deep at most.".formatted(ROW_DEPTH_MAX));
+    }
+    for (Object value : values) {
+      if (value instanceof Row row) {
+        requireShallow(row.values(), depth + 1);
+      } else if (value instanceof SqlArray array) {
+        requireShallow(array.elements(), depth + 1);
+      }
+    }
   }
 
   static Node elements(Node operand, SqlType from, SqlType to, Node element) {

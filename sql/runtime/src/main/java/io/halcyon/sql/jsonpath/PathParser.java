@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads paths by recursive descent (PostgreSQL manual, 8.14.7 and 9.16.2). Used once.
 final class PathParser {
   private static final int DEPTH_MAX = 200;
+
+  /// A chain of operators or accessors is read in a loop, but evaluated and printed recursively.
+  private static final int HEIGHT_MAX = 2_000;
+
   private static final List<String> METHODS =
       List.of("type", "size", "double", "ceiling", "floor", "abs", "keyvalue");
 
@@ -26,6 +30,8 @@ final class PathParser {
   private int openFilters;
   private int openSubscripts;
   private boolean sawKeyValue;
+  // At least the height of the operands that the chain under way has read.
+  private int height;
 
   PathParser(String text) {
     ValueLimit.requireParts(text.length());
@@ -129,20 +135,41 @@ final class PathParser {
     if (++depth > DEPTH_MAX) {
       throw SqlError.tooDeep();
     }
+    int before = beginChain();
     PathNode left = and();
     while (symbol("||")) {
-      left = new PathNode.Or(predicate(left), predicate(and()));
+      left = linked(new PathNode.Or(predicate(left), predicate(and())));
     }
     depth--;
-    return left;
+    return endChain(left, before);
+  }
+
+  /// Returns the height of what was read before the chain.
+  private int beginChain() {
+    int before = height;
+    height = 0;
+    return before;
+  }
+
+  private PathNode linked(PathNode link) {
+    if (++height > HEIGHT_MAX) {
+      throw SqlError.tooDeep();
+    }
+    return link;
+  }
+
+  private PathNode endChain(PathNode chain, int before) {
+    height = Math.max(height, before);
+    return chain;
   }
 
   private PathNode and() {
+    int before = beginChain();
     PathNode left = comparison();
     while (symbol("&&")) {
-      left = new PathNode.And(predicate(left), predicate(comparison()));
+      left = linked(new PathNode.And(predicate(left), predicate(comparison())));
     }
-    return left;
+    return endChain(left, before);
   }
 
   private PathNode comparison() {
@@ -222,26 +249,28 @@ final class PathParser {
   }
 
   private PathNode sum() {
+    int before = beginChain();
     PathNode left = product();
     while (true) {
       char c = peek();
       if (c != '+' && c != '-') {
-        return left;
+        return endChain(left, before);
       }
       at++;
-      left = new PathNode.Arithmetic(c, items(left), items(product()));
+      left = linked(new PathNode.Arithmetic(c, items(left), items(product())));
     }
   }
 
   private PathNode product() {
+    int before = beginChain();
     PathNode left = unary();
     while (true) {
       char c = peek();
       if (c != '*' && c != '/' && c != '%') {
-        return left;
+        return endChain(left, before);
       }
       at++;
-      left = new PathNode.Arithmetic(c, items(left), items(unary()));
+      left = linked(new PathNode.Arithmetic(c, items(left), items(unary())));
     }
   }
 
@@ -256,7 +285,8 @@ final class PathParser {
       depth--;
       return new PathNode.Signed(items(operand), c == '-');
     }
-    return accessors(primary());
+    int before = beginChain();
+    return endChain(accessors(primary()), before);
   }
 
   private PathNode primary() {
@@ -364,10 +394,10 @@ final class PathParser {
       char c = peek();
       if (c == '.') {
         at++;
-        node = member(items(node));
+        node = linked(member(items(node)));
       } else if (c == '[') {
         at++;
-        node = subscript(items(node));
+        node = linked(subscript(items(node)));
       } else if (c == '?') {
         at++;
         expect("(");
@@ -375,7 +405,7 @@ final class PathParser {
         PathNode.Predicate condition = predicate(or());
         openFilters--;
         expect(")");
-        node = new PathNode.Filter(items(node), condition);
+        node = linked(new PathNode.Filter(items(node), condition));
       } else {
         return node;
       }

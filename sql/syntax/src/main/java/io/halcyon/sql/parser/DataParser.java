@@ -71,7 +71,12 @@ final class DataParser {
 
   private Target target() {
     Position at = cursor.position();
-    return new Target(at, names.columnId(), grammar.expressions.primaries().path());
+    String column = names.columnId();
+    var path = grammar.expressions.primaries().path();
+    // An assignment is nested once for each subscript or field.
+    path.forEach(_ -> cursor.link());
+    cursor.unlink(path.size());
+    return new Target(at, column, path);
   }
 
   private Assignment assignment() {
