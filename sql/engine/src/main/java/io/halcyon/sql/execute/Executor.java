@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the plans that the {@link Optimizer} chooses for the queries of one statement, on its
 /// thread.
 public final class Executor implements EvaluationContext.Subqueries {
+  /// About what a stack of 1 MB allows. Each item of `FROM` and each semi join adds a level.
+  private static final int OPERATOR_DEPTH_MAX = 640;
+
   private final Tables tables;
   private final MemoryBudget budget;
   private final WithQueries withQueries = new WithQueries(this);
@@ -31,8 +35,9 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final OperatorFactory operators = new OperatorFactory(this);
   private final Optimizer optimizer;
   private final @Nullable ExecutionProfile profile;
-  private boolean begun;
+  private @Nullable BoundQuery statement;
   private boolean rowByRow;
+  private int opening;
   private ChangedRows changes =
       changed -> {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
@@ -91,8 +96,10 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Opens a query.
   public BatchSource open(BoundQuery query, EvaluationContext context) {
     // The first is the statement's own, and contains those that follow.
-    rowByRow |= !begun && VolatileCalls.in(query).shareState(_ -> false);
-    begun = true;
+    if (statement == null) {
+      statement = query;
+      rowByRow |= VolatileCalls.in(query).shareState(_ -> false);
+    }
     PhysicalPlan plan = optimizer.statement(query, context);
     locks.planned(query, plan);
     return open(plan, context);
@@ -107,6 +114,11 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Opens a query whose volatile calls are made a row at a time, and gathers its rows to batches.
   public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
     return Sources.gathered(openRowByRow(query, context), query.columns());
+  }
+
+  /// Returns whether the statement's query calls a user's function that may change tables.
+  boolean callsVolatileFunctions() {
+    return statement != null && VolatileCalls.in(statement).hasUserCalls();
   }
 
   /// Returns whether each step with volatile calls passes on a row before it takes the next.
@@ -177,7 +189,15 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Starts a plan. It may be opened any number of times.
   BatchSource open(PhysicalPlan plan, EvaluationContext context) {
-    return watched(plan, operators.open(plan, context));
+    if (opening == OPERATOR_DEPTH_MAX) {
+      throw SqlError.tooDeep().withDetail("The plan has too many nested joins or subqueries.");
+    }
+    opening++;
+    try {
+      return watched(plan, operators.open(plan, context));
+    } finally {
+      opening--;
+    }
   }
 
   /// Makes the rows of an operator cancellable, and counts them for `EXPLAIN ANALYZE`.

@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
+import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -14,6 +15,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.type.Types;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// Makes the running operator for each node of a plan. Serves one statement, on its thread.
 
 final class OperatorFactory {
+  /// A shorter scan returns its rows in a page or two.
+  private static final int GATHERED_ROWS_MIN = 100;
+
   private final Executor executor;
   private final IdentityHashMap<PhysicalPlan, PlannedLimit> limits = Maps.fewByIdentity();
 
@@ -49,7 +54,7 @@ final class OperatorFactory {
       case PhysicalOperator.Filter(var input, var predicates, long wanted) ->
           Effects.sparing(
               executor,
-              executor.open(input, context),
+              openFor(predicates, wanted, input, context),
               rows -> filtered(rows, predicates, plan.columns(), context),
               predicates,
               wanted);
@@ -103,6 +108,25 @@ final class OperatorFactory {
     };
   }
 
+  /// Opens the input of expressions. A decorrelated subquery runs once for each batch, so the pages
+  /// of a long scan are gathered to full batches for it.
+  private BatchSource openFor(
+      List<BoundExpression> expressions,
+      long rowsWanted,
+      PhysicalPlan input,
+      EvaluationContext context) {
+    BatchSource rows = executor.open(input, context);
+    boolean gathers =
+        input.rows() > GATHERED_ROWS_MIN
+            && rowsWanted == Long.MAX_VALUE
+            && input.operator() instanceof PhysicalOperator.Scan scan
+            && scan.access().lock() == null
+            && !executor.isRowByRow()
+            && Lists.any(expressions, each -> !Conjuncts.movable(each))
+            && expressions.stream().allMatch(Repeatable::is);
+    return gathers ? Sources.gathered(rows, input.columns()) : rows;
+  }
+
   private BatchSource source(BoundQuery leaf, EvaluationContext context) {
     return switch (leaf) {
       case BoundQuery.SingleRow _ -> BatchSource.of(Batch.SINGLE_ROW);
@@ -143,7 +167,9 @@ final class OperatorFactory {
     if (project.predicates().isEmpty()) {
       executor.locks().descend(plan, project.expressions(), project.input());
     }
-    BatchSource input = Sources.sliced(executor.open(project.input(), context));
+    BatchSource input =
+        Sources.sliced(
+            openFor(project.expressions(), project.rowsWanted(), project.input(), context));
     int width = project.input().columns().size();
     List<CompiledExpression> compiled =
         Lists.map(project.expressions(), each -> CompiledExpression.folded(each, width, context));

@@ -13,12 +13,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of `WITH RECURSIVE` (PostgreSQL's documentation, 7.8.2.1). A round is run when those of
-/// the last one have been taken, so that `LIMIT` ends a recursion which has no end. Two rounds are
+/// The rows of `WITH RECURSIVE` (PostgreSQL's documentation, 7.8.2.1). A round's rows are computed
+/// as they are taken, so that `LIMIT` ends a recursion, or a round, that has no end. Two rounds are
 /// kept, on disk if need be; without `ALL` also every row so far, in memory. Owned by one thread.
 final class RecursionSource implements BatchSource {
   private static final int FEW_BYTES = 256 << 10;
@@ -31,12 +30,17 @@ final class RecursionSource implements BatchSource {
   private final OperatorMemory memory;
   private Spool round;
   private Spool spare;
-  private @Nullable BatchSource left;
+  // The rows of the round under way; null before the first.
+  private @Nullable BatchSource current;
+  private boolean ended;
+  // Rows of that round that are not yet in its spool.
+  private final List<Batch> few = new ArrayList<>();
+  private int fewRows;
+  private long fewBytes;
 
-  /// Makes a round's rows of those of the one before.
+  /// Opens a round over the rows of the one before.
   interface Step {
-    /// @param taker reads them to their end
-    void run(Spool last, Consumer<BatchSource> taker);
+    BatchSource open(Spool last);
   }
 
   RecursionSource(
@@ -55,48 +59,53 @@ final class RecursionSource implements BatchSource {
 
   @Override
   public @Nullable Batch next() {
-    if (left == null) {
-      fill(start.get());
-      left = round.read();
+    while (!ended) {
+      if (current == null) {
+        current = distinct(start.get());
+      }
+      Batch rows = current.next();
+      if (rows != null) {
+        return kept(rows);
+      }
+      current.close();
+      flush();
+      if (round.isEmpty()) {
+        close();
+      } else {
+        Spool last = round;
+        spare.close();
+        round = spare;
+        spare = last;
+        current = distinct(step.open(last));
+      }
     }
-    Batch rows = left.next();
-    if (rows == null && !round.isEmpty()) {
-      Spool last = round;
-      round = spare;
-      spare = last;
-      step.run(last, this::fill);
-      last.close();
-      left = round.read();
-      rows = left.next();
-    }
-    if (rows == null) {
-      close();
-    }
-    return rows;
+    return null;
   }
 
-  /// Copies few rows into one batch of their own size. They may share a larger one's memory, which
-  /// who keeps the rounds' rows would keep.
-  private void fill(BatchSource made) {
-    try (BatchSource input = recursion.all() ? made : Sources.mapped(made, this::unseen)) {
-      List<Batch> few = new ArrayList<>();
-      int count = 0;
-      long bytes = 0;
-      for (Batch rows = input.next(); rows != null; rows = input.next()) {
-        few.add(rows);
-        count += rows.size();
-        bytes += Footprint.of(rows);
-        if (count > Batch.ROWS / 2 || bytes > FEW_BYTES) {
-          round.add(Batches.copy(few, recursion.columns()));
-          few.clear();
-          count = 0;
-          bytes = 0;
-        }
-      }
-      if (count > 0) {
-        round.add(Batches.copy(few, recursion.columns()));
-      }
+  private BatchSource distinct(BatchSource rows) {
+    return recursion.all() ? rows : Sources.mapped(rows, this::unseen);
+  }
+
+  /// Keeps rows for the next round, and returns them in a batch of their own size: they may share
+  /// the memory of a larger one.
+  private Batch kept(Batch rows) {
+    Batch copy = Batches.copy(List.of(rows), recursion.columns());
+    few.add(copy);
+    fewRows += copy.size();
+    fewBytes += Footprint.of(copy);
+    if (fewRows > Batch.ROWS / 2 || fewBytes > FEW_BYTES) {
+      flush();
     }
+    return copy;
+  }
+
+  private void flush() {
+    if (!few.isEmpty()) {
+      round.add(few.size() == 1 ? few.getFirst() : Batches.copy(few, recursion.columns()));
+    }
+    few.clear();
+    fewRows = 0;
+    fewBytes = 0;
   }
 
   private Batch unseen(Batch rows) {
@@ -114,7 +123,11 @@ final class RecursionSource implements BatchSource {
 
   @Override
   public void close() {
-    left = Sources.of(List.of());
+    ended = true;
+    if (current != null) {
+      current.close();
+    }
+    few.clear();
     round.close();
     spare.close();
     seen.clear();

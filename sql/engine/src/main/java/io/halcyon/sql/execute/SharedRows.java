@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.PagedSpool;
 import io.halcyon.sql.memory.Pages.Page;
@@ -15,6 +16,8 @@ final class SharedRows implements AutoCloseable {
   private final BatchSource source;
   private final PagedSpool kept;
   private boolean ended;
+  // A source cannot go on after an error, which a reader may have caught.
+  private @Nullable SqlError failure;
 
   SharedRows(BatchSource source, List<SqlType> types, OperatorMemory memory) {
     this.source = source;
@@ -23,15 +26,22 @@ final class SharedRows implements AutoCloseable {
 
   /// Takes all rows now.
   void drain() {
-    try (source) {
-      while (!ended) {
-        take();
-      }
+    while (!ended) {
+      take();
     }
   }
 
   private void take() {
-    Batch rows = source.next();
+    if (failure != null) {
+      throw failure;
+    }
+    Batch rows;
+    try {
+      rows = source.next();
+    } catch (SqlError e) {
+      failure = e;
+      throw e;
+    }
     if (rows == null) {
       ended = true;
       source.close();

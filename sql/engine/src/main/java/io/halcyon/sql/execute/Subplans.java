@@ -139,7 +139,9 @@ final class Subplans {
         for (int row = 0; row < batch.size(); row++) {
           rows.add(batch.row(row));
         }
-        batch = exists ? null : source.next();
+        // A second row is an error, however many follow.
+        boolean enough = exists || (subquery.kind() == SubqueryKind.SCALAR && rows.size() > 1);
+        batch = enough ? null : source.next();
       }
     }
     return new Answer(rows, bytes, budget);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Maps;
+import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.CommonTable.Definition;
 import io.halcyon.sql.bound.OuterReferences;
@@ -11,30 +12,60 @@ import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The `WITH` queries of one statement. One that is read in several places is run once, and its
-/// rows are kept; so is one that is read again and again and would not give the same each time.
-/// Serves one statement, on its thread.
+/// The `WITH` queries of one statement. One that is read in several places is run once, as far as
+/// its readers ask, and its rows are kept; so is one that is read again and again and would not
+/// give the same each time. Serves one statement, on its thread.
 final class WithQueries {
   private final Executor executor;
   private final IdentityHashMap<Definition, Kept> kept = Maps.fewByIdentity();
-  private final IdentityHashMap<BoundQuery.Working, Round> rounds = Maps.fewByIdentity();
+  // Those that are computing rows at this moment, the innermost first.
+  private final Deque<Round> rounds = new ArrayDeque<>(1);
+  private boolean closesWithStatement;
   private final IdentityHashMap<BoundQuery.Working, Batch> domains = Maps.fewByIdentity();
 
   /// @param around the rows that they were made for; empty if they look at none
   private record Kept(SharedRows rows, List<@Nullable Object[]> around) {}
 
-  /// A round of a recursion that is under way.
-  ///
-  /// @param last the rows of the one before
-  /// @param made of these, and gone with them
-  private record Round(Spool last, List<Definition> made) {}
+  /// A round of a recursion. Several rounds of one recursion may be open, for different readers.
+  private final class Round implements BatchSource {
+    private final BoundQuery.Working working;
+    private final Spool last;
+    private final BatchSource rows;
+    // The queries that read `last`.
+    private final IdentityHashMap<Definition, Kept> made = Maps.fewByIdentity();
+
+    /// @param last the rows of the round before
+    Round(BoundQuery.Working working, Spool last, Supplier<BatchSource> step) {
+      this.working = working;
+      this.last = last;
+      this.rows = Sources.lazily(step);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      rounds.push(this);
+      try {
+        return rows.next();
+      } finally {
+        rounds.pop();
+      }
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+      closeAll(made);
+    }
+  }
 
   WithQueries(Executor executor) {
     this.executor = executor;
@@ -56,36 +87,50 @@ final class WithQueries {
       List<@Nullable Object[]> around,
       OperatorMemory memory,
       EvaluationContext context) {
-    Kept known = kept.get(definition);
+    BoundQuery query = definition.query();
+    Round round = roundReadBy(query);
+    Map<Definition, Kept> owner = round == null ? kept : round.made;
+    Kept known = owner.get(definition);
     if (known != null && known.around().equals(around)) {
       return known.rows();
     }
-    forget(definition);
-    BoundQuery query = definition.query();
+    if (known != null) {
+      known.rows().close();
+    }
+    if (!closesWithStatement) {
+      closesWithStatement = true;
+      executor.budget().onClose(() -> closeAll(kept));
+    }
     SharedRows rows =
         new SharedRows(
             executor.open(executor.optimizer().subquery(query, false, context), context),
             HashJoin.types(query.columns()),
             memory);
-    // Others would leave their scans open. A recursion has none between its rounds, and may have no
+    owner.put(definition, new Kept(rows, around));
+    // A function may change a table, after which no scan of it can begin. A recursion may have no
     // end.
-    if (!(query instanceof BoundQuery.Recursion)) {
+    if (executor.callsVolatileFunctions()
+        && !(query instanceof BoundQuery.Recursion)
+        && ScanSearch.any(query, _ -> true)) {
       rows.drain();
     }
-    kept.put(definition, new Kept(rows, around));
-    rounds.forEach((working, round) -> {
-      if (OuterReferences.toRecursion(query, working)) {
-        round.made().add(definition);
-      }
-    });
     return rows;
   }
 
-  private void forget(Definition definition) {
-    Kept known = kept.remove(definition);
-    if (known != null) {
-      known.rows().close();
+  /// Ends the scans of the queries that were not read to their end.
+  private static void closeAll(Map<Definition, Kept> queries) {
+    queries.values().forEach(each -> each.rows().close());
+    queries.clear();
+  }
+
+  /// Returns the innermost round whose work table a query reads; null if there is none.
+  private @Nullable Round roundReadBy(BoundQuery query) {
+    for (Round round : rounds) {
+      if (OuterReferences.toRecursion(query, round.working)) {
+        return round;
+      }
     }
+    return null;
   }
 
   BatchSource open(
@@ -94,13 +139,7 @@ final class WithQueries {
     return new RecursionSource(
         recursion,
         () -> executor.open(union.left(), context),
-        (last, taker) -> {
-          Round round = new Round(last, new ArrayList<>());
-          rounds.put(recursion.working(), round);
-          taker.accept(executor.open(union.right(), context));
-          rounds.remove(recursion.working());
-          round.made().forEach(this::forget);
-        },
+        last -> new Round(recursion.working(), last, () -> executor.open(union.right(), context)),
         executor.memory(plan));
   }
 
@@ -115,14 +154,14 @@ final class WithQueries {
   }
 
   BatchSource open(BoundQuery.Working working) {
-    Round round = rounds.get(working);
+    Round round = roundReadBy(working);
     return round == null
         ? BatchSource.of(Objects.requireNonNull(domains.get(working)))
-        : round.last().read();
+        : round.last.read();
   }
 
   /// Returns whether a query's rows change from round to round of a recursion that is under way.
   boolean changeByRound(BoundQuery query) {
-    return rounds.keySet().stream().anyMatch(each -> OuterReferences.toRecursion(query, each));
+    return roundReadBy(query) != null;
   }
 }

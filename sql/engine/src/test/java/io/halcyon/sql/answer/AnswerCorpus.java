@@ -96,6 +96,7 @@ public final class AnswerCorpus {
           "column-privileges",
           "grant-options",
           "guards",
+          "correlations",
           "bodies",
           "definitions",
           "inverted",

@@ -459,13 +459,29 @@ public final class BoundTrees {
   }
 
   /// Returns a query for a nearest outer row whose columns are in other places.
-  public static BoundQuery remapOuterRow(BoundQuery query, IntUnaryOperator place) {
-    return InnerRewriting.rewrite(
-        query,
-        (inner, levels) ->
-            inner instanceof BoundExpression.Column column && column.levelsUp() == levels
-                ? shifted(column, place.applyAsInt(column.index()) - column.index())
-                : null);
+  ///
+  /// @param beyond how many more rows there are between the query and the outer rows further out
+  public static BoundQuery remapOuterRow(BoundQuery query, IntUnaryOperator place, int beyond) {
+    return InnerRewriting.rewrite(query, remapping(place, beyond));
+  }
+
+  /// Returns an expression of a subquery as one over the nearest outer row, to which the subquery's
+  /// row is appended.
+  ///
+  /// @param width of that outer row
+  public static BoundExpression appendToOuterRow(BoundExpression expression, int width) {
+    return InnerRewriting.rewriteExpression(expression, remapping(index -> index + width, -1));
+  }
+
+  private static InnerRewriting.Change remapping(IntUnaryOperator place, int beyond) {
+    return (inner, levels) -> {
+      if (!(inner instanceof BoundExpression.Column column) || column.levelsUp() < levels) {
+        return null;
+      }
+      return column.levelsUp() == levels
+          ? shifted(column, place.applyAsInt(column.index()) - column.index())
+          : raise(column, beyond);
+    };
   }
 
   /// Returns the type that a value has as a field. A literal is text, unless the row is converted

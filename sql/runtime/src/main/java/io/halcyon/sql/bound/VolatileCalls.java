@@ -97,9 +97,11 @@ public final class VolatileCalls {
 
   /// Returns whether one may change what `currval` and `lastval` return.
   public boolean mayAdvanceSequence() {
-    return has("nextval")
-        || has("setval")
-        || calls.stream().anyMatch(call -> call.function().isOfUsers());
+    return has("nextval") || has("setval") || hasUserCalls();
+  }
+
+  public boolean hasUserCalls() {
+    return calls.stream().anyMatch(call -> call.function().isOfUsers());
   }
 
   /// Returns whether two calls of `nextval` may be of one sequence.

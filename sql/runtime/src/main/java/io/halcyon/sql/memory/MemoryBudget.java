@@ -34,6 +34,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   private final BooleanSupplier cancelled;
   private final AtomicLong held = new AtomicLong();
   private final Set<SpillFile> files = Collections.newSetFromMap(Maps.fewByIdentity());
+  private @Nullable Runnable onClose;
   private volatile boolean revoked;
   private boolean closed;
 
@@ -224,8 +225,32 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     return revoked;
   }
 
+  /// Has an action run when the statement ends, for what no single operator owns.
+  public void onClose(Runnable action) {
+    Runnable earlier = onClose;
+    onClose =
+        earlier == null
+            ? action
+            : () -> {
+              earlier.run();
+              action.run();
+            };
+  }
+
   @Override
   public void close() {
+    Runnable action = onClose;
+    onClose = null;
+    try {
+      if (action != null) {
+        action.run();
+      }
+    } finally {
+      giveBackAll();
+    }
+  }
+
+  private void giveBackAll() {
     if (!closed) {
       repay(overdrawn);
       closed = true;

@@ -280,13 +280,18 @@ public final class PlanDescriber {
 
   private List<PlanNode> subquery(BoundQuery query, boolean exists) {
     PhysicalPlan single = optimizer.subquery(query, exists, context);
+    BatchedSubquery batched = optimizer.batched(query, exists, context);
     List<PhysicalPlan> alternatives =
-        switch (optimizer.batched(query, exists, context)) {
+        switch (batched) {
           case null -> List.of(single);
           case BatchedSubquery.ByKeys keyed -> List.of(keyed.restricted(), keyed.whole(), single);
           case BatchedSubquery.ByJoin joined -> List.of(joined.plan(), single);
         };
-    return Lists.map(thoseRun(alternatives), this::describe);
+    List<PlanNode> nodes = new ArrayList<>(Lists.map(thoseRun(alternatives), this::describe));
+    if (batched instanceof BatchedSubquery.ByKeys keyed) {
+      nodes.addAll(subPlans(keyed.keys()));
+    }
+    return nodes;
   }
 
   private List<String> texts(List<BoundExpression> expressions, IntFunction<String> columns) {

@@ -65,13 +65,18 @@ public final class Guards {
     if (guards.isEmpty() || !Fallibility.dependsOnRow(value) || isOfBoth(value, leftWidth)) {
       return value;
     }
+    return onlyIf(Conjuncts.all(guards), value);
+  }
+
+  /// Returns `CASE WHEN guard THEN value END`.
+  public static BoundExpression onlyIf(BoundExpression guard, BoundExpression value) {
     return new BoundExpression.Case(
         value.at(),
         value.type(),
         value.modifier(),
         null,
         0,
-        List.of(new BoundExpression.When(Conjuncts.all(guards), value)),
+        List.of(new BoundExpression.When(guard, value)),
         new BoundExpression.Constant(value.at(), value.type(), value.modifier(), null));
   }
 

@@ -27,10 +27,14 @@ public record JoinKey(
 
   /// Returns the key that a conjunct is; null if it is none.
   public static @Nullable JoinKey of(BoundExpression conjunct, int leftWidth) {
+    return Conjuncts.movable(conjunct) ? withSubqueries(conjunct, leftWidth) : null;
+  }
+
+  /// As {@link #of}, but either side may have correlated subqueries.
+  public static @Nullable JoinKey withSubqueries(BoundExpression conjunct, int leftWidth) {
     if (!(conjunct instanceof Call call)
         || call.arguments().size() != 2
-        || !Operators.isEquality(call.function().id())
-        || !Conjuncts.movable(call)) {
+        || !Operators.isEquality(call.function().id())) {
       return null;
     }
     BoundExpression first = call.arguments().getFirst();

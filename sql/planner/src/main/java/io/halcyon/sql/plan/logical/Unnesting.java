@@ -1,10 +1,13 @@
 package io.halcyon.sql.plan.logical;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.UserCalls;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
   /// Returns the parts of a query; null if it looks around in another way.
   public static @Nullable Unnesting of(BoundQuery query) {
+    Unnesting parts = withSubqueries(query);
+    return parts != null && parts.conditions.stream().allMatch(Conjuncts::movable) ? parts : null;
+  }
+
+  /// As {@link #of}, but the conditions may have subqueries that refer to either row.
+  public static @Nullable Unnesting withSubqueries(BoundQuery query) {
     List<BoundExpression> conditions = new ArrayList<>();
     BoundQuery rows = pull(query, conditions);
     return rows == null || conditions.isEmpty() ? null : new Unnesting(rows, conditions);
@@ -50,7 +59,8 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
     for (BoundExpression each : Conjuncts.of(condition)) {
       if (OuterReferences.columns(each).isEmpty()) {
         kept.add(each);
-      } else if (Conjuncts.movable(each)) {
+      } else if (Conjuncts.movable(each)
+          || (Repeatable.is(each) && UserCalls.in(List.of(each)).isEmpty())) {
         pulled.add(each);
       } else {
         return null;
@@ -79,15 +89,6 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
   /// @param width how many columns these have, which come first
   public List<BoundExpression> over(int width) {
     return Guards.around(
-        conditions.stream().map(condition -> over(condition, width)).toList(), width);
-  }
-
-  private static BoundExpression over(BoundExpression expression, int width) {
-    if (expression instanceof BoundExpression.Column column) {
-      return column.levelsUp() == 0
-          ? BoundTrees.shift(column, width)
-          : BoundTrees.raise(column, -1);
-    }
-    return BoundTrees.replaceChildren(expression, child -> over(child, width));
+        Lists.map(conditions, each -> BoundTrees.appendToOuterRow(each, width)), width);
   }
 }

@@ -56,7 +56,8 @@ record FilterPlanner(Planner planner) {
       if (join != null) {
         joins.add(join);
       } else {
-        (Conjuncts.movable(conjunct) && !guarded ? plain : last).add(conjunct);
+        (Conjuncts.movable(conjunct) && !guarded ? plain : last)
+            .add(SubqueryToSemiJoin.withExistsForIn(conjunct));
       }
     }
     if (!last.isEmpty()) {

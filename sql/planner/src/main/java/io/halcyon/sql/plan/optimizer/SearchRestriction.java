@@ -4,6 +4,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.physical.Alternatives;
 import io.halcyon.sql.plan.physical.Band;
 import io.halcyon.sql.plan.physical.Binding;
@@ -44,6 +45,10 @@ record SearchRestriction(Planner planner) {
     List<BoundExpression> predicates = new ArrayList<>();
     for (Band.Bound bound :
         Stream.of(band.lower(), band.upper()).filter(Objects::nonNull).toList()) {
+      // The join's other predicates may guard it.
+      if (Fallibility.dependsOnRow(bound.right())) {
+        continue;
+      }
       RuntimeValue outermost = planner.context().runtimeValue(bound.left().type(), 0);
       bindings.add(
           new Binding(
@@ -61,7 +66,9 @@ record SearchRestriction(Planner planner) {
     for (Alternatives.Match match : alternatives.matches()) {
       Function function = match.function();
       SqlType array = match.left().type().isArray() ? null : Types.arrayOf(match.left().type());
-      if (function == null || array == null) {
+      if (function == null
+          || array == null
+          || Fallibility.dependsOnRow(match.right().expression())) {
         return List.of();
       }
       RuntimeValue values = planner.context().runtimeValue(array, leftRows);

@@ -46,7 +46,8 @@ record SubqueryPlanner(Planner planner) {
     boolean readsShards = ScanSearch.any(query, scan -> !scan.relation().kind().computed());
     DecorrelateByJoin.Result joined =
         readsShards && planner.explores(RuleName.DECORRELATE_BY_JOIN)
-            ? DecorrelateByJoin.apply(query, exists)
+            ? DecorrelateByJoin.apply(
+                query, exists, planner.context().isEnabled(RuleName.INLINE_LATERAL_VALUES))
             : null;
     return joined == null ? null : byJoin(forOneRow(query, exists), joined);
   }

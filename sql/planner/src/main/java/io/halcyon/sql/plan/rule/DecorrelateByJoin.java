@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class DecorrelateByJoin {
   private final List<Integer> outerColumns;
   private final BoundQuery.Working domain;
+  private final boolean inlinesValues;
 
   /// A decorrelated subquery.
   ///
@@ -53,7 +54,8 @@ public final class DecorrelateByJoin {
       List<Integer> outerColumns,
       BoundQuery.@Nullable Limit limit) {}
 
-  private DecorrelateByJoin(BoundQuery query) {
+  private DecorrelateByJoin(BoundQuery query, boolean inlinesValues) {
+    this.inlinesValues = inlinesValues;
     NavigableMap<Integer, Column> references = OuterReferences.references(query);
     List<OutputColumn> columns = new ArrayList<>();
     references
@@ -67,7 +69,8 @@ public final class DecorrelateByJoin {
   /// Returns null if the rule does not match.
   ///
   /// @param exists whether only the existence of rows matters
-  public static @Nullable Result apply(BoundQuery query, boolean exists) {
+  /// @param inlinesValues whether {@link InlineLateralValues} will be applied to the result
+  public static @Nullable Result apply(BoundQuery query, boolean exists, boolean inlinesValues) {
     // A user's function may raise any error for a row that is not needed.
     if (OuterReferences.columns(query).isEmpty()
         || !Repeatable.is(query)
@@ -77,7 +80,7 @@ public final class DecorrelateByJoin {
     BoundQuery.Limit limit = !exists && query instanceof BoundQuery.Limit top ? top : null;
     BoundQuery body =
         exists ? SubqueryToSemiJoin.existing(query) : limit == null ? query : limit.input();
-    DecorrelateByJoin rule = new DecorrelateByJoin(query);
+    DecorrelateByJoin rule = new DecorrelateByJoin(query, inlinesValues);
     BoundQuery joined = rule.join(body);
     if (joined == null) {
       return null;
@@ -100,6 +103,9 @@ public final class DecorrelateByJoin {
     if (OuterReferences.columns(node).isEmpty()) {
       // A join would lose the order that an aggregate or an array may rely on.
       return isOrdered(node) ? null : Join.cross(node, domain);
+    }
+    if (inlinesValues && InlineLateralValues.joinsOuterValues(node) && !isOrdered(node)) {
+      return lateralJoin(node);
     }
     List<BoundQuery> inputs = LogicalPlans.inputs(node);
     BoundQuery input = inputs.isEmpty() ? null : join(inputs.getFirst());
@@ -124,6 +130,19 @@ public final class DecorrelateByJoin {
           joinRight(join, input, width);
       default -> null;
     };
+  }
+
+  /// Leaves a node to the rules for lateral joins.
+  private BoundQuery lateralJoin(BoundQuery node) {
+    Join joined =
+        Join.of(
+            Kind.INNER,
+            domain,
+            BoundTrees.remapOuterRow(node, outerColumns::indexOf, 1),
+            null,
+            true);
+    int first = domain.columns().size();
+    return withDomain(joined, LogicalPlans.columns(joined, first, joined.columns().size()), 0);
   }
 
   private static boolean isOrdered(BoundQuery node) {

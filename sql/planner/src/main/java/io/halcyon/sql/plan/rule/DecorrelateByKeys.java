@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Decorrelates a subquery whose outer references occur only in equalities. The rewritten query
 /// returns the rows for all outer rows, with the correlation keys appended as columns
 /// (Galindo-Legaria and Joshi, "Orthogonal Optimization of Subqueries and Aggregation", 2001,
-/// identity 9).
+/// identity 9). A nested subquery that refers only to the outer row becomes part of a key, and so
+/// is answered for batches of outer rows too.
 ///
 /// ```
 /// Group[sum(y)](Filter[x = outer.x](b))  =>  Project[sum, x](Group[x; sum(y)](b))
@@ -155,14 +156,14 @@ public record DecorrelateByKeys(
   /// @param expressions over the query's columns, which are to be given
   private static @Nullable DecorrelateByKeys keyed(
       BoundQuery query, List<BoundExpression> expressions) {
-    Unnesting unnesting = Unnesting.of(query);
+    Unnesting unnesting = Unnesting.withSubqueries(query);
     if (unnesting == null) {
       return null;
     }
     int width = OuterReferences.columns(query).length();
     List<JoinKey> equalities = new ArrayList<>();
     for (BoundExpression condition : unnesting.over(width)) {
-      JoinKey equality = JoinKey.of(condition, width);
+      JoinKey equality = JoinKey.withSubqueries(condition, width);
       if (equality != null) {
         equalities.add(equality);
       } else if (Conjuncts.columns(condition).nextSetBit(width) < 0) {
@@ -172,7 +173,8 @@ public record DecorrelateByKeys(
         return null;
       }
     }
-    if (equalities.stream().noneMatch(JoinKey::canRestrict)) {
+    // Without an index on a key it pays only if a nested subquery would otherwise run for each row.
+    if (equalities.stream().noneMatch(key -> key.canRestrict() || !Conjuncts.movable(key.left()))) {
       return null;
     }
     List<OutputColumn> columns = expressions.isEmpty() ? List.of() : unnesting.rows().columns();

@@ -176,7 +176,7 @@ final class PullUpProjection {
     BoundQuery rightRows =
         join.lateral()
             ? BoundTrees.remapOuterRow(
-                join.right(), index -> Comparisons.columnIndex(left.columns.get(index)))
+                join.right(), index -> Comparisons.columnIndex(left.columns.get(index)), 0)
             : right.rows;
     return new Project(
         Join.of(

@@ -34,7 +34,8 @@ final class SimplifyOuterJoin implements Rule {
     return kind == join.kind()
         ? null
         : new Filter(
-            new Join(kind, join.left(), join.right(), join.condition(), false, join.columns()),
+            new Join(
+                kind, join.left(), join.right(), join.condition(), join.lateral(), join.columns()),
             condition);
   }
 
@@ -42,7 +43,7 @@ final class SimplifyOuterJoin implements Rule {
   /// the conditions reject them (Galindo-Legaria and Rosenthal, *Outerjoin Simplification and
   /// Reordering for Query Optimization*, 1997, section 2.1).
   private static Kind kind(BoundQuery.Join join, List<BoundExpression> conditions) {
-    if (join.kind() == Kind.INNER || join.lateral()) {
+    if (join.kind() == Kind.INNER || (join.lateral() && join.kind() != Kind.LEFT)) {
       return join.kind();
     }
     int leftWidth = join.left().columns().size();

@@ -57,6 +57,25 @@ public record SubqueryToSemiJoin(
     };
   }
 
+  /// Returns a conjunct of a filter with `EXISTS` in the place of an `IN` whose subquery has
+  /// another one that refers to the outer row. It is no semi join, but the compared value can then
+  /// be a key.
+  public static BoundExpression withExistsForIn(BoundExpression conjunct) {
+    if (conjunct instanceof BoundExpression.QuantifiedArray in
+        && !in.all()
+        && Operators.isEquality(in.function().id())
+        && Conjuncts.movable(in.left())
+        && in.array() instanceof Subquery subquery
+        && hasRowForEachElement(in, subquery)
+        && Repeatable.is(subquery.query())) {
+      BoundQuery matches = member(in, subquery.query());
+      if (Unnesting.of(matches) == null && Unnesting.withSubqueries(matches) != null) {
+        return new Subquery(in.at(), Types.BOOL, -1, SubqueryKind.EXISTS, matches);
+      }
+    }
+    return conjunct;
+  }
+
   /// A join evaluates the subquery for all its rows, also those that no outer row selects. A
   /// batched subquery does too, but it falls back to execution for each row.
   private static boolean canFailForOtherRows(BoundQuery query) {
