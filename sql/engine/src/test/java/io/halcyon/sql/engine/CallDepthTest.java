@@ -111,7 +111,7 @@ class CallDepthTest {
         "with recursive r(x) as (select row(1) union all select row(x) from r) select count(*) from r");
     for (String link : List.of(".a", "[0]", " + 1", " * 1", " ? (@ > 0)")) {
       String query = "select count(*) >= 0 from jsonb_path_query('1', '$%s')";
-      assertThat(answer(query.formatted(link.repeat(1_900)))).containsExactly("= t");
+      assertThat(answer(query.formatted(link.repeat(790)))).containsExactly("= t");
       assertTooDeep(query.formatted(link.repeat(20_000)));
     }
   }

@@ -19,7 +19,7 @@ final class PathParser {
   private static final int DEPTH_MAX = 200;
 
   /// A chain of operators or accessors is read in a loop, but evaluated and printed recursively.
-  private static final int HEIGHT_MAX = 2_000;
+  private static final int HEIGHT_MAX = 800;
 
   private static final List<String> METHODS =
       List.of("type", "size", "double", "ceiling", "floor", "abs", "keyvalue");
