@@ -98,7 +98,10 @@ final class WithBinder {
             table.statement() instanceof DataStatement change
                 ? new CommonTable.Definition(changed(table, change, known), null)
                 : context.expansion.define(
-                    table.materialized(), () -> queries.knowing(known, this::query));
+                    table.materialized(),
+                    () ->
+                        context.catalog.inCommonTable(
+                            this, () -> queries.knowing(known, this::query)));
         binding.pop();
         if (!recursive && SearchAndCycle.areIn(table)) {
           throw new SqlError(SqlState.SYNTAX_ERROR, "WITH query is not recursive", table.at());
@@ -173,6 +176,7 @@ final class WithBinder {
         found = new CommonTable.Definition(BoundTrees.raise(found.query(), levels), null);
       }
       found.refer();
+      context.catalog.readsCommonTable(this);
       return new CommonTable(found, columns);
     }
 
