@@ -5,17 +5,23 @@ import io.halcyon.sql.error.SqlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the text of a `DO` or a function: blocks, choices and loops here, all else by a {@link
 /// StepReader}. Reads one text.
 public final class BlockReader {
   private static final int NESTING_MAX = 100;
+  private static final Pattern DIRECTIVE =
+      Pattern.compile(
+          "variable_conflict (error|use_column|use_variable)|print_strict_params (on|off)");
 
   private final Returns returns;
   private final Words words;
@@ -48,8 +54,8 @@ public final class BlockReader {
   /// @throws SqlError 42601, or 0A000 for what is not run here
   public static Step.Block read(String text, Returns returns) {
     BlockReader reader = new BlockReader(text, returns);
-    boolean columnsFirst = reader.directives();
-    Step.Block block = reader.block(reader.label(), columnsFirst);
+    Map<String, String> directives = reader.directives();
+    Step.Block block = reader.block(reader.label(), directives);
     var _ = reader.words.accept(";");
     if (!reader.words.atEnd()) {
       throw reader.words.unexpected();
@@ -57,17 +63,17 @@ public final class BlockReader {
     return block;
   }
 
-  /// Returns whether a name that is a column's is to mean that, and not a variable.
-  private boolean directives() {
-    boolean columnsFirst = false;
+  private Map<String, String> directives() {
+    Map<String, String> directives = new HashMap<>();
     while (words.accept("#")) {
-      String directive = "#" + words.name() + " " + words.name();
-      columnsFirst = directive.equals("#variable_conflict use_column");
-      if (!columnsFirst && !directive.equals("#variable_conflict error")) {
-        throw SqlError.unsupported(directive);
+      String name = words.name();
+      String value = words.name();
+      if (!DIRECTIVE.matcher(name + " " + value).matches()) {
+        throw SqlError.unsupported("#" + name + " " + value);
       }
+      directives.put(name, value);
     }
-    return columnsFirst;
+    return Map.copyOf(directives);
   }
 
   private @Nullable String label() {
@@ -79,7 +85,7 @@ public final class BlockReader {
     return label;
   }
 
-  private Step.Block block(@Nullable String label, boolean columnsFirst) {
+  private Step.Block block(@Nullable String label, Map<String, String> directives) {
     List<Step.Declared> declarations = new ArrayList<>();
     Set<String> names = new HashSet<>();
     while (words.accept("declare")) {
@@ -106,7 +112,7 @@ public final class BlockReader {
     }
     end("end");
     return new Step.Block(
-        label, List.copyOf(declarations), steps, List.copyOf(handlers), columnsFirst);
+        label, List.copyOf(declarations), steps, List.copyOf(handlers), directives);
   }
 
   private void end(String... closing) {
@@ -158,7 +164,7 @@ public final class BlockReader {
       return loop(label);
     }
     if (label != null || words.is("declare", "begin")) {
-      return block(label, false);
+      return block(label, Map.of());
     }
     if (words.accept("if")) {
       return condition();

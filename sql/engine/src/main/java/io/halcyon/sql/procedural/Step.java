@@ -11,13 +11,13 @@ public sealed interface Step {
   /// `DECLARE … BEGIN … EXCEPTION … END`.
   ///
   /// @param handlers none if errors pass; else all that `steps` did is undone before one runs
-  /// @param columnsFirst whether `#variable_conflict use_column` stands before it
+  /// @param directives the values of the `#name value` lines that stand before it
   record Block(
       @Nullable String label,
       List<Declared> declarations,
       List<LocatedStep> steps,
       List<Handler> handlers,
-      boolean columnsFirst)
+      Map<String, String> directives)
       implements Step {}
 
   /// What follows `DECLARE`.

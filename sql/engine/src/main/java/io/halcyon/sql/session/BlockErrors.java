@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.procedural.Conditions;
 import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -132,7 +133,9 @@ final class BlockErrors {
   }
 
   void require(Step.Assert assertion) {
-    if (!queries.holds(assertion.condition())) {
+    boolean checked =
+        queries.host().session().settings().get(PlpgsqlSettings.CHECK_ASSERTS).equals("on");
+    if (checked && !queries.holds(assertion.condition())) {
       String expression = assertion.message();
       String message = expression == null ? null : queries.text(expression);
       throw new SqlError(SqlState.ASSERT_FAILURE, message == null ? "assertion failed" : message);

@@ -59,8 +59,14 @@ final class BlockQueries {
   /// @param count of the rows that it has returned or changed; -1 if it is not about rows
   /// @param first null if it has returned none
   /// @param changes whether it is one that changes rows
-  record Result(List<OutputColumn> columns, @Nullable Batch first, long count, boolean changes) {
-    static final Result NONE = new Result(List.of(), null, -1, false);
+  /// @param using the values of its parameters
+  record Result(
+      List<OutputColumn> columns,
+      @Nullable Batch first,
+      long count,
+      boolean changes,
+      List<Typed> using) {
+    static final Result NONE = new Result(List.of(), null, -1, false, List.of());
 
     boolean returnsRows() {
       return !columns.isEmpty();
@@ -236,7 +242,11 @@ final class BlockQueries {
       String last = tag.substring(tag.lastIndexOf(' ') + 1);
       long told = last.matches("[0-9]+") ? Long.parseLong(last) : -1;
       return new Result(
-          rows.columns(), first, first == null ? told : count, statement instanceof DataStatement);
+          rows.columns(),
+          first,
+          first == null ? told : count,
+          statement instanceof DataStatement,
+          using);
     }
   }
 
@@ -293,7 +303,11 @@ final class BlockQueries {
       List<List<String>> targets, List<OutputColumn> columns, @Nullable Batch rows, int row) {
     List<? extends Variables.Variable> takers = targets.stream().map(variables::target).toList();
     if (takers.size() == 1 && takers.getFirst() instanceof Variables.Composite composite) {
-      takers = variables.fieldsFor(composite, Types.RECORD, columns);
+      assignRow(variables.fieldsFor(composite, Types.RECORD, columns), columns, rows, row);
+      return;
+    }
+    if (rows != null) {
+      new BlockChecks(this).requireWidth(columns.size(), takers.size());
     }
     assignEach(takers, columns, rows, row);
   }
@@ -326,6 +340,9 @@ final class BlockQueries {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a row variable");
     }
+    if (value.value() instanceof Row row) {
+      new BlockChecks(this).requireWidth(row.values().length, targets.size());
+    }
     for (int i = 0; i < targets.size(); i++) {
       assign(
           targets.get(i),
@@ -354,9 +371,22 @@ final class BlockQueries {
       columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
     }
     Batch one = Batches.of(List.<@Nullable Object[]>of(row.values()), columns);
-    List<Variables.Single> fields = variables.fieldsFor(target, type, columns);
-    for (int i = 0; i < fields.size(); i++) {
-      assignSingle(fields.get(i), cell(columns, one, 0, i));
+    assignRow(variables.fieldsFor(target, type, columns), columns, one, 0);
+  }
+
+  /// Converts all values first, so that a failure leaves the whole row variable as it was.
+  private void assignRow(
+      List<Variables.Single> fields, List<OutputColumn> columns, @Nullable Batch rows, int row) {
+    if (rows != null) {
+      new BlockChecks(this).requireWidth(columns.size(), fields.size());
+    }
+    @Nullable Object[] values = new Object[fields.size()];
+    for (int i = 0; i < values.length; i++) {
+      OutputColumn field = fields.get(i).column;
+      values[i] = converted(cell(columns, rows, row, i), field.type(), field.modifier());
+    }
+    for (int i = 0; i < values.length; i++) {
+      variables.set(fields.get(i), values[i]);
     }
   }
 

@@ -15,12 +15,14 @@ import io.halcyon.sql.procedural.LocatedStep;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.procedural.Step.Jump;
 import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -45,6 +47,7 @@ final class BlockRunner {
   private final Variables.Single found =
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
+  private Map<String, String> directives = Map.of();
   // Stays at the statement that has failed; null before the first.
   private @Nullable LocatedStep current;
 
@@ -82,9 +85,8 @@ final class BlockRunner {
   ///
   /// @param name of the routine, for the call stack
   boolean outermost(Step.Block block, Supplier<String> name) {
-    if (block.columnsFirst()) {
-      variables.yieldToColumns();
-    }
+    directives = block.directives();
+    variables.resolveConflictsBy(option("variable_conflict", PlpgsqlSettings.VARIABLE_CONFLICT));
     session.callStack.push(() -> "PL/pgSQL function " + name.get() + " " + place());
     try {
       Jump jump =
@@ -101,6 +103,12 @@ final class BlockRunner {
     } finally {
       session.callStack.pop();
     }
+  }
+
+  /// Returns the value of the body's directive, or else of the setting.
+  private String option(String directive, String setting) {
+    String own = directives.get(directive);
+    return own == null ? session.settings().get(setting) : own;
   }
 
   private String place() {
@@ -274,10 +282,11 @@ final class BlockRunner {
 
   private void sql(Step.Sql sql) {
     boolean dynamic = sql.source().dynamic();
+    BlockChecks checks = new BlockChecks(queries);
     BlockQueries.Result done =
         dynamic || sql.into().isEmpty()
             ? queries.run(sql.source())
-            : queries.first(sql.source(), sql.strict() ? 2 : 1);
+            : queries.first(sql.source(), checks.rowsNeeded(sql));
     // CREATE TABLE AS counts rows, but leaves FOUND alone.
     counted(done, !dynamic && (done.returnsRows() || done.changes()));
     if (sql.into().isEmpty()) {
@@ -290,15 +299,10 @@ final class BlockRunner {
     if (!done.returnsRows()) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "INTO used with a command that cannot return data");
     }
-    if (done.count() == 0 && sql.strict()) {
-      throw new SqlError(SqlState.NO_DATA_FOUND, "query returned no rows");
-    }
-    if (done.count() > 1 && (sql.strict() || (done.changes() && !dynamic))) {
-      SqlError error = new SqlError(SqlState.TOO_MANY_ROWS, "query returned more than one row");
-      throw dynamic
-          ? error
-          : error.withHint("Make sure the query returns a single row, or use LIMIT 1.");
-    }
+    checks.requireRows(
+        sql,
+        done,
+        () -> option("print_strict_params", PlpgsqlSettings.PRINT_STRICT_PARAMS).equals("on"));
     queries.assign(sql.into(), done.columns(), done.first(), 0);
   }
 

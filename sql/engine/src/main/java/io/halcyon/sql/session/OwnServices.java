@@ -71,6 +71,11 @@ final class OwnServices implements DescribingServices {
   }
 
   @Override
+  public boolean variablesHideColumns() {
+    return variables != null && variables.hideColumns();
+  }
+
+  @Override
   public @Nullable Object run(
       Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
     Supplier<@Nullable Object> body =

@@ -108,6 +108,6 @@ record ProcedureCall(
             ? several.values()
             : Arrays.copyOf(new @Nullable Object[] {result}, columns.size());
     return new BlockQueries.Result(
-        columns, Batches.of(List.<@Nullable Object[]>of(row), columns), 1, false);
+        columns, Batches.of(List.<@Nullable Object[]>of(row), columns), 1, false, List.of());
   }
 }

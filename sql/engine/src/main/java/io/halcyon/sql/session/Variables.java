@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class Variables {
 
   private final MemoryBudget memory;
   private boolean yieldToColumns;
+  private boolean hideColumns;
+  // Null unless it is being noted which variables go into a statement.
+  private @Nullable Map<String, Variable> used;
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
   private long boundBytes;
@@ -148,14 +152,44 @@ final class Variables {
     return ofCall == null ? declared : declared.collated(ofCall.collation());
   }
 
-  /// Lets a name that is a column's mean that from now on.
-  void yieldToColumns() {
-    yieldToColumns = true;
+  /// Decides what a name that is also a column's means from now on.
+  ///
+  /// @param conflict a value of `plpgsql.variable_conflict`
+  void resolveConflictsBy(String conflict) {
+    yieldToColumns = conflict.equals("use_column");
+    hideColumns = conflict.equals("use_variable");
+  }
+
+  boolean hideColumns() {
+    return hideColumns;
+  }
+
+  /// Returns the variables that binding a statement looks up, by their names as it writes them.
+  Map<String, Variable> usedBy(Runnable binding) {
+    Map<String, Variable> noted = new LinkedHashMap<>();
+    used = noted;
+    try {
+      binding.run();
+      return noted;
+    } finally {
+      used = null;
+    }
+  }
+
+  /// Returns the position of a variable, or of the row that it is a field of, among the
+  /// declarations that can be seen.
+  int position(Variable variable) {
+    Variable declared =
+        variable instanceof Single field && field.owner != null ? field.owner : variable;
+    return levels.reversed().stream()
+        .flatMap(level -> level.variables().values().stream())
+        .toList()
+        .indexOf(declared);
   }
 
   /// Does something during which more variables are declared.
   <T extends @Nullable Object> T within(@Nullable String label, Supplier<T> body) {
-    levels.push(new Level(label, new HashMap<>(), new HashSet<>()));
+    levels.push(new Level(label, new LinkedHashMap<>(), new HashSet<>()));
     try {
       return body.get();
     } finally {
@@ -308,7 +342,11 @@ final class Variables {
 
   /// See {@link SessionServices#variable}.
   @Nullable BoundExpression value(List<String> name, boolean required, Position at) {
-    return switch (yieldToColumns && !required ? null : find(name, required)) {
+    Variable found = yieldToColumns && !required ? null : find(name, required);
+    if (used != null && found != null) {
+      used.put(name.getLast(), found);
+    }
+    return switch (found) {
       case null -> null;
       case Single single -> constant(single, at);
       case Composite row when row.fields == null ->

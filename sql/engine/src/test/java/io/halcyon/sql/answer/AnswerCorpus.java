@@ -130,6 +130,7 @@ public final class AnswerCorpus {
           "boundaries",
           "index-definitions",
           "failed-statements",
+          "plpgsql-checks",
           "settings",
           "unchecked",
           "introspection");

@@ -108,7 +108,7 @@ class DoTest {
 
   @Test
   void theRestOfTheLanguageIsRefused() {
-    fails("do $$ #variable_conflict use_variable begin end $$", "0A000");
+    fails("do $$ #option dump begin end $$", "0A000");
     fails("do $$ begin select 1 end $$", "42601");
     fails("do 'begin null; end' language plpython3u", "0A000");
   }

@@ -37,6 +37,20 @@ class ResultSettingsTest {
   }
 
   @Test
+  void extraChecksCanWarn() {
+    sql.run("set plpgsql.extra_warnings = 'all'");
+
+    sql.run(function("declare x int; begin select g, g into x from generate_series(1, 2) g; end"));
+    sql.run("select f(1)");
+
+    assertThat(sql.notices.stream().map(notice -> notice.lines().findFirst().orElseThrow()))
+        .containsExactly(
+            "WARNING: variable \"x\" shadows a previously defined variable",
+            "WARNING: query returned more than one row",
+            "WARNING: number of source and target fields in assignment does not match");
+  }
+
+  @Test
   void onlyASuperuserChoosesHowConflictsAreResolved() {
     sql.run("create role ann login; set session authorization ann");
 
