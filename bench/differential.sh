@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# differential.sh [--seed N] [--queries N] [--router PORT] [--plans|--rules|--guards|--triggers|--interleavings [--record]] - sends random statements to a PostgreSQL 15 and to
+# differential.sh [--seed N] [--queries N] [--router PORT] [--plans|--rules|--guards|--privileges|--triggers|--interleavings [--record]] - sends random statements to a PostgreSQL 15 and to
 # Halcyon's SQL engine, and prints what is not answered alike. Exits with 1 if that has no known reason.
 #
 #   bench/differential.sh --seed 1 --queries 100000    # an engine in the test's process: 300 statements a second
@@ -8,6 +8,7 @@
 #   bench/differential.sh --rules                      # those and larger joins, with each optimizer rule on and off
 #   bench/differential.sh --triggers                   # changes of tables with random triggers
 #   bench/differential.sh --guards                     # expressions that fail for rows which the query removes
+#   bench/differential.sh --privileges                 # statements and inquiries of roles with random grants
 #   bench/differential.sh --interleavings --queries 500  # so many seeds of transactions that take turns; no --router
 #
 # Starts a PostgreSQL of its own on loopback, with nothing durable, and ends it. Needs Debian's postgresql-15,
@@ -26,9 +27,10 @@ while [ $# -gt 0 ]; do
     --rules) test=RuleEquivalenceTest; shift ;;
     --triggers) test=TriggeredChangesTest; shift ;;
     --guards) test=GuardsTest; shift ;;
+    --privileges) test=PrivilegedStatementsTest; shift ;;
     --interleavings) module=testkit test=InterleavingsIT; shift ;;
     --record) flags+=(-Dhalcyon.differential.record=true -Dhalcyon.differential.queries=0); shift ;;
-    *) sed -n '2,14s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,15s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
 [ -x "$bin/initdb" ] || { echo "PostgreSQL 15 not found; on Debian: apt-get install postgresql-15" >&2; exit 1; }
