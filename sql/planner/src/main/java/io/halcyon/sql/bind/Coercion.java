@@ -197,8 +197,23 @@ final class Coercion {
       literals.accept(text, meant);
       return meant;
     } catch (SqlError error) {
+      if (constant.at().stored() && releasesAcceptedMore(target)) {
+        // Fails when it is evaluated, so that the table stays readable and the definition can be
+        // dropped.
+        var text = new BoundExpression.Constant(constant.at(), Types.TEXT, -1, constant.value());
+        return new BoundExpression.TextConversion(constant.at(), target, -1, text);
+      }
       throw error.at(constant.at());
     }
+  }
+
+  /// Returns whether releases up to 0.2.0 may have stored a malformed literal of a type.
+  private static boolean releasesAcceptedMore(SqlType type) {
+    SqlType element = type.isArray() ? Types.elementOf(type) : type;
+    return element.category() == 'D'
+        || element.isRanges()
+        || element.equals(Types.INTERVAL)
+        || element.equals(Types.JSONPATH);
   }
 
   /// Requires a condition.
