@@ -16,16 +16,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The client's operations as futures; the synchronous ones wait for these.
+/// The asynchronous API of the client: operations return futures.
 ///
-/// A call ends within its timeout. A future fails with a {@link HalcyonException} whose failure
-/// says what the caller may do: after `Ambiguous` a write may or may not have been applied, after
-/// any other kind that is documented as such it has not. Wrong arguments fail the future with
-/// `Invalid`, without anything being sent.
+/// Every call completes within its timeout. A future fails with a {@link HalcyonException}, whose
+/// {@link Failure} determines whether the caller may retry. After `Ambiguous`, a write may or may
+/// not have been applied. Each other kind of failure documents its own guarantee. Invalid arguments
+/// fail the future with `Invalid`, and no request is sent.
 ///
-/// Futures complete on the client's event loop: what is chained to them must not block (use the
-/// `...Async` methods of the future if it must). Arrays that are passed must not change until the
-/// future completes. Thread-safe.
+/// Futures complete on the client's event loop, so callbacks must not block. Use the future's
+/// `...Async` methods for callbacks that block. The caller must not modify an array argument until
+/// the future completes. Thread-safe.
 public final class AsyncClient {
   private final Session session;
   private final Duration timeout;
@@ -35,7 +35,9 @@ public final class AsyncClient {
     this.timeout = timeout;
   }
 
-  /// Returns the same client with another timeout for its calls.
+  /// Returns a view of this client with a different timeout per call.
+  ///
+  /// @throws IllegalArgumentException unless the timeout is 1 ms to 1 hour
   public AsyncClient withTimeout(Duration timeout) {
     return new AsyncClient(session, ClientConfig.requireTimeout(timeout));
   }
@@ -48,7 +50,7 @@ public final class AsyncClient {
     return encoding(() -> get(Text.utf8(key)));
   }
 
-  /// Reads a key, and tells in which snapshot.
+  /// Reads a key. The result includes the snapshot timestamp.
   public CompletableFuture<GetResult> get(byte[] key, ReadOptions options) {
     return submit(() -> Calls.get(key, options));
   }
@@ -75,7 +77,7 @@ public final class AsyncClient {
 
   /// Writes a key that expires.
   ///
-  /// @param ttl time to live; zero: for ever
+  /// @param ttl the time to live; zero means that the key never expires
   public CompletableFuture<HlcTimestamp> put(byte[] key, byte[] value, Duration ttl) {
     return submitWrite(id -> Calls.put(key, value, ttl, id));
   }
@@ -97,7 +99,7 @@ public final class AsyncClient {
     return encoding(() -> increment(Text.utf8(key), delta));
   }
 
-  /// Writes several keys atomically, on whatever shards they are.
+  /// Writes several keys atomically. The keys may be on different shards.
   public CompletableFuture<BatchResult> batch(List<? extends Write> writes) {
     return submitWrite(id -> Calls.batch(List.copyOf(writes), id));
   }
@@ -107,10 +109,10 @@ public final class AsyncClient {
     return submitWrite(id -> Calls.conditional(conditional, id));
   }
 
-  /// Replaces a value if it is the expected one.
+  /// Sets a key's value if its current value equals `expected`.
   ///
-  /// @param expected null: only if the key is absent
-  /// @return whether it was replaced
+  /// @param expected the expected value, or null to require that the key is absent
+  /// @return whether the value was written
   public CompletableFuture<Boolean> compareAndSet(
       byte[] key, byte @Nullable [] expected, byte[] value) {
     Condition condition =
@@ -126,7 +128,7 @@ public final class AsyncClient {
             Text.utf8(key), expected == null ? null : Text.utf8(expected), Text.utf8(value)));
   }
 
-  /// Makes a call whose text arguments are encoded first; their refusal fails the future.
+  /// Runs a call that encodes text arguments, and turns an encoding error into a failed future.
   private static <T> CompletableFuture<T> encoding(Supplier<CompletableFuture<T>> call) {
     try {
       return call.get();
@@ -137,12 +139,12 @@ public final class AsyncClient {
 
   /// Reads one page of a scan.
   ///
-  /// @param pageToken from the page before; empty for the first
+  /// @param pageToken the token of the previous page; empty for the first page
   public CompletableFuture<ScanPage> scanPage(Scan scan, byte[] pageToken) {
     return submit(() -> Calls.scan(scan, pageToken));
   }
 
-  /// Runs a whole transaction in one message.
+  /// Runs a whole transaction in one request; see {@link Program}.
   public CompletableFuture<ProgramResult> execute(Program program) {
     OneShotRequest message;
     try {
@@ -155,7 +157,7 @@ public final class AsyncClient {
     return session.submit(message, timeout);
   }
 
-  /// Begins a transaction, without retries of its own.
+  /// Begins an explicit transaction. The client does not retry it.
   public CompletableFuture<AsyncTransaction> begin(TransactionOptions options) {
     return begin(
         options,
@@ -178,7 +180,7 @@ public final class AsyncClient {
     Begun begun = beginAhead(options, request, anchor, router, patience);
     AsyncTransaction transaction = begun.transaction();
     CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(ignored -> transaction);
-    // Also if the caller cancels it: nobody would ever close the session.
+    // Also covers cancellation: the caller never gets the transaction, so it cannot close it.
     var ignored =
         answer.whenComplete((result, failed) -> {
           if (failed != null) {
@@ -188,10 +190,11 @@ public final class AsyncClient {
     return answer;
   }
 
-  /// A transaction that may be used, and the answer to its begin, which comes before all others.
+  /// A transaction that accepts statements, and the response to its begin request. That response
+  /// arrives before all others.
   record Begun(AsyncTransaction transaction, CompletableFuture<Void> answer) {}
 
-  /// Begins a transaction without waiting for the answer.
+  /// Begins a transaction without waiting for the response.
   Begun beginAhead(
       TransactionOptions options,
       RequestId request,
@@ -208,7 +211,7 @@ public final class AsyncClient {
     return new Begun(transaction, transaction.begin(options, anchor));
   }
 
-  /// Runs a transaction with retries, on a thread of its own; see {@link HalcyonClient#transact}.
+  /// Runs a transaction with retries on a new thread; see {@link HalcyonClient#transact}.
   public <T> CompletableFuture<T> transact(
       TransactionOptions options, Function<TransactionContext, T> body) {
     CompletableFuture<T> future = new CompletableFuture<>();
@@ -224,10 +227,10 @@ public final class AsyncClient {
     return future;
   }
 
-  /// Asks what became of a transaction's request.
+  /// Looks up whether a transaction committed.
   ///
-  /// @param anchor the key at whose shard it was decided
-  /// @return empty if no attempt of it has committed so far; one that is under way still may
+  /// @param anchor the transaction's anchor key, whose shard holds the transaction record
+  /// @return empty if no attempt has committed yet; an attempt in flight may still commit
   public CompletableFuture<Optional<CommitOutcome.Committed>> transactionStatus(
       RequestId request, byte[] anchor) {
     return status(request, anchor, session.anyRouter(), timeout);
@@ -263,15 +266,17 @@ public final class AsyncClient {
     return session.submit(encoder, timeout);
   }
 
-  /// Waits for a write of this client; interrupted, it may have taken effect.
+  /// Waits for a write. An interrupt fails with `Ambiguous`, because the write may have been
+  /// applied.
   ///
-  /// @throws HalcyonException with the failure, from here, caused by the original
-  /// @throws IllegalStateException if called where answers arrive, which could never end
+  /// @throws HalcyonException a new exception with the caller's stack trace and the original as its
+  ///   cause
+  /// @throws IllegalStateException if called on the event loop, where waiting would deadlock
   <T> T await(CompletableFuture<T> future) {
     return await(future, new Failure.Ambiguous("interrupted while waiting for the answer"));
   }
 
-  /// The same for what changes nothing by itself, interrupted or not.
+  /// Waits for a call that commits nothing. An interrupt fails with `Unavailable`.
   <T> T awaitRead(CompletableFuture<T> future) {
     return await(future, new Failure.Unavailable("interrupted while waiting for the answer"));
   }
@@ -293,7 +298,7 @@ public final class AsyncClient {
       if (future.cancel(false)) {
         throw new HalcyonException(interrupted, e);
       }
-      return await(future, interrupted); // it was answered at that moment
+      return await(future, interrupted); // it completed concurrently
     }
   }
 }

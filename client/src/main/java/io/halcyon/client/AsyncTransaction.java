@@ -30,13 +30,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// A transaction whose statements are futures; {@link Transaction} waits for them.
+/// A transaction whose statements return futures. {@link Transaction} is the blocking equivalent.
 ///
-/// Statements are evaluated in the order of the calls and may be made before earlier ones are
-/// answered. Each ends within the client's timeout; one that does not breaks the session, which
-/// rolls the transaction back (a commit: is ambiguous). Failures are as for {@link
-/// TransactionContext}. A commit fails if a write before it has failed. Futures complete on the
-/// client's event loop. Thread-safe.
+/// The router executes statements in call order. The caller may send a statement before earlier
+/// ones have completed. If a statement exceeds the client's timeout, the client closes the session,
+/// which rolls the transaction back. A commit that times out is ambiguous. A commit fails if the
+/// router rejected an earlier write. A write that the client rejects before sending it fails only
+/// its own future. {@link TransactionContext} describes the other failures.
+///
+/// Futures complete on the client's event loop. Thread-safe.
 public final class AsyncTransaction {
   private final Session session;
   private final String traceparent;
@@ -59,7 +61,7 @@ public final class AsyncTransaction {
     this.timeout = timeout;
   }
 
-  /// Returns the name under which the outcome is remembered.
+  /// Returns the request ID under which the cluster records the transaction's outcome.
   public RequestId request() {
     return request;
   }
@@ -156,7 +158,9 @@ public final class AsyncTransaction {
     });
   }
 
-  /// @param ttl zero: for ever
+  /// Writes a key that expires.
+  ///
+  /// @param ttl the time to live; zero means that the key never expires
   public CompletableFuture<Void> put(byte[] key, byte[] value, Duration ttl) {
     return written(
         key,
@@ -224,9 +228,11 @@ public final class AsyncTransaction {
             .setRelease(TxnReleaseSavepoint.newBuilder().setName(Text.wellFormed(name))));
   }
 
-  /// Commits. The future only fails if the call was wrong; every outcome is a value.
+  /// Commits the transaction. Every outcome, including an abort, is a {@link CommitOutcome}. The
+  /// future fails only if the call itself is invalid.
   ///
-  /// @param answer remembered with the commit, for whoever repeats the request; at most 64 KiB
+  /// @param answer stored with the commit and returned to any retry of the same request; at most 64
+  ///   KiB
   public CompletableFuture<CommitOutcome> commit(byte[] answer) {
     TxnCommit.Builder commit =
         TxnCommit.newBuilder()
@@ -266,8 +272,9 @@ public final class AsyncTransaction {
     };
   }
 
-  /// A commit that was sent and not answered is ambiguous, whatever ended the session: also if
-  /// nothing was written, since another attempt of the request may have been.
+  /// A commit that was sent but got no response is ambiguous, regardless of why the session ended.
+  /// This holds even if this attempt wrote nothing, because another attempt of the request may
+  /// have.
   private CommitOutcome unanswered(Failure why) {
     return why instanceof Failure.Unsupported
         ? new CommitOutcome.Failed(why)
@@ -275,22 +282,23 @@ public final class AsyncTransaction {
             request, Optional.ofNullable(anchor.ofCommit()), why.message());
   }
 
-  /// Two kinds say of themselves that something may have been applied.
+  /// `Internal` and `Ambiguous` do not rule out that the commit was applied.
   private CommitOutcome refused(Failure why) {
     return why instanceof Failure.Internal || why instanceof Failure.Ambiguous
         ? unanswered(why)
         : new CommitOutcome.Failed(why);
   }
 
-  /// Ends the transaction without effect; its session cannot be used any more.
+  /// Rolls the transaction back and closes its session.
   public CompletableFuture<Void> rollback() {
-    // Whether it is answered or the session is broken: there is no commit.
+    // A failure is ignored: a broken session also rolls the transaction back.
     return said(() -> TxnRequest.newBuilder().setRollback(TxnRollback.getDefaultInstance()))
         .handle((result, thrown) -> stream)
         .thenAccept(TransactionStream::close);
   }
 
-  /// After `MustRestart`: a new attempt with the locks of the last; say the statements again.
+  /// Starts a new attempt after `MustRestart`, keeping the locks of the previous attempt. The
+  /// caller must then execute the statements again.
   public CompletableFuture<Void> restart() {
     return said(() -> TxnRequest.newBuilder().setRestart(TxnRestart.getDefaultInstance()))
         .thenAccept(answer -> {
@@ -299,7 +307,7 @@ public final class AsyncTransaction {
         });
   }
 
-  /// Says the first thing of all.
+  /// Sends the begin request, which must be the first message of the session.
   CompletableFuture<Void> begin(TransactionOptions options, Optional<byte[]> decidedAt) {
     return said(
             () -> {
@@ -311,7 +319,7 @@ public final class AsyncTransaction {
         .thenAccept(answer -> expect(answer, TxnResponse.KindCase.BEGUN));
   }
 
-  /// Breaks the session, which rolls back what is not committed.
+  /// Closes the session, which rolls back uncommitted work.
   void abandon() {
     stream.close();
   }
@@ -331,7 +339,7 @@ public final class AsyncTransaction {
     return said(encoder).thenApply(decoder);
   }
 
-  /// Says a statement and waits for its answer, unless it is a failure.
+  /// Sends a statement. The future fails if the router responds with a failure.
   private CompletableFuture<TxnResponse> said(Supplier<TxnRequest.Builder> encoder) {
     CompletableFuture<TxnResponse> answered;
     try {
@@ -357,6 +365,8 @@ public final class AsyncTransaction {
     return new HalcyonException(Failures.of(failed.getFailure()));
   }
 
+  /// Sends a message, and cancels the stream if no response arrives within the timeout.
+  ///
   /// @throws HalcyonException if nothing was sent
   private CompletableFuture<TxnResponse> answered(TxnRequest.Builder message) {
     CompletableFuture<TxnResponse> answer = stream.send(message);

@@ -2,6 +2,8 @@ package io.halcyon.client;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// @param timestamp when it took effect, all of it
-/// @param shards on how many shards it was written
+/// The result of an atomic batch of writes.
+///
+/// @param timestamp the commit timestamp of all writes
+/// @param shards the number of shards written
 public record BatchResult(HlcTimestamp timestamp, int shards) {}

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Collects a client's settings, beginning with {@link ClientConfig#DEFAULT}; not thread-safe.
+/// Builds a client, starting from the settings of {@link ClientConfig#DEFAULT}. Not thread-safe.
 public final class ClientBuilder {
   private final List<String> addresses = new ArrayList<>();
   private @Nullable Duration timeout;
@@ -22,27 +22,28 @@ public final class ClientBuilder {
 
   ClientBuilder() {}
 
-  /// Adds routers, `host:port` each; without any it is {@link ClientConfig#DEFAULT}'s.
+  /// Adds router addresses, each as `host:port`. If none is added, the client uses the address of
+  /// {@link ClientConfig#DEFAULT}.
   public ClientBuilder addresses(String... more) {
     addresses.addAll(Arrays.asList(more));
     return this;
   }
 
-  /// Adds routers and takes their protection.
+  /// Adds the addresses of `routers`, and replaces the TLS setting with theirs.
   public ClientBuilder routers(Endpoints routers) {
     addresses.addAll(routers.addresses());
     tls = routers.tls();
     return this;
   }
 
-  /// Protects connections, for instance with `Tls.client(PemFiles.trusting(Path.of("ca.crt")))`.
+  /// Enables TLS, for example with `Tls.client(PemFiles.trusting(Path.of("ca.crt")))`.
   public ClientBuilder tls(Tls protection) {
     tls = protection;
     return this;
   }
 
-  /// Sets the timeout of each call, retries included. Unlike the default, it also ends SQL
-  /// statements.
+  /// Sets the timeout of each call, including its retries: 1 ms to 1 hour. Unlike the default
+  /// timeout, an explicit one also applies to SQL statements.
   public ClientBuilder timeout(Duration perCall) {
     timeout = perCall;
     return this;
@@ -58,7 +59,7 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Sets how many calls may be under way at a time.
+  /// Sets the maximum number of calls in flight; see {@link ClientConfig}.
   public ClientBuilder outstandingMax(int calls) {
     outstandingMax = calls;
     return this;
@@ -69,18 +70,18 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Makes the cluster's spans part of the application's traces.
+  /// Propagates the application's trace context, so that the cluster's spans join its traces.
   ///
-  /// @param current returns the W3C `traceparent` of the calling thread, or an empty text; asked at
-  ///   each call, and must not block
+  /// @param current returns the W3C `traceparent` of the calling thread, or an empty string. The
+  ///   client invokes it for each call, so it must not block
   public ClientBuilder traceparent(Supplier<String> current) {
     traceparent = current;
     return this;
   }
 
-  /// Connects in the background.
+  /// Creates the client, which connects in the background.
   ///
-  /// @throws IllegalArgumentException if a setting is out of its range
+  /// @throws IllegalArgumentException if a setting is out of range
   public HalcyonClient build() {
     return HalcyonClient.connect(
         new ClientConfig(

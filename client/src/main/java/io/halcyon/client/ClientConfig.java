@@ -5,17 +5,20 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Settings of a client.
+/// The settings of a client.
 ///
-/// @param addresses of routers, `host:port` each; the client uses one at a time, so that its
-///   operations share batches, and turns to another when that fails
-/// @param timeout of each call, retries included
-/// @param connectionsPerRouter more than 1 only helps where one core of the router is not enough,
-///   or where more than 2,048 key-value calls have to be on the wire at once
-/// @param outstandingMax most unanswered calls; more fail with `Overloaded`. From then on, until a
-///   second has passed without that, only as many may wait as are on the wire
-/// @param eventLoops threads of the client
-/// @param tls protects connections; null: they are in the clear
+/// @param addresses the routers, each as `host:port`. Pipelined key-value calls go to one router at
+///   a time, so that they are batched, and fail over to another. Transactions, watches and SQL
+///   sessions may use any router
+/// @param timeout the timeout of each call, including its retries; 1 ms to 1 hour
+/// @param connectionsPerRouter 1 to 64. More than 1 helps only if one router core is the
+///   bottleneck, or if more than 2,048 key-value calls must be sent concurrently
+/// @param outstandingMax the maximum number of pipelined key-value calls and programs that are in
+///   flight or queued. Further calls fail with `Overloaded`. After a rejection, the queue is
+///   limited to the number of calls that may be in flight, until one second passes without a
+///   rejection
+/// @param eventLoops the number of event loop threads
+/// @param tls the TLS settings, or null for plaintext connections
 public record ClientConfig(
     List<String> addresses,
     Duration timeout,

@@ -6,26 +6,28 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import java.util.Optional;
 
-/// What a commit came to.
+/// The outcome of a commit.
 public sealed interface CommitOutcome {
-  /// It took effect, on all keys at once.
+  /// The transaction committed atomically.
   ///
-  /// @param timestamp zero if nothing was written or remembered
-  /// @param answer what was remembered with it
-  /// @param byOtherAttempt whether another attempt of the same request took effect, and not this
-  ///   one
+  /// @param timestamp the commit timestamp; zero if nothing was written and no outcome was recorded
+  /// @param answer the bytes stored with the commit
+  /// @param byOtherAttempt whether a different attempt of the same request committed, instead of
+  ///   this one
   record Committed(HlcTimestamp timestamp, byte[] answer, boolean byOtherAttempt)
       implements CommitOutcome {}
 
-  /// Nothing took effect; {@link Transaction#restart} and say the statements again, or roll back.
+  /// The attempt had a conflict and did not commit. Call {@link Transaction#restart} and execute
+  /// the statements again, or roll back.
   record MustRestart(TxnConflict conflict) implements CommitOutcome {}
 
-  /// Nothing took effect, and the transaction is over.
+  /// The transaction was aborted and had no effect.
   record Failed(Failure failure) implements CommitOutcome {}
 
-  /// It may or may not have taken effect: ask {@link HalcyonClient#transactionStatus} with these.
+  /// The transaction may or may not have committed. Pass `request` and `anchor` to {@link
+  /// HalcyonClient#transactionStatus} to find out.
   ///
-  /// @param anchor empty if the transaction had neither locked nor written anything
+  /// @param anchor the anchor key; empty if the transaction neither locked nor wrote a key
   record Ambiguous(RequestId request, Optional<byte[]> anchor, String detail)
       implements CommitOutcome {}
 }

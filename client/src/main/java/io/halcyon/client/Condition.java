@@ -2,12 +2,13 @@ package io.halcyon.client;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// What must hold of a key for a conditional operation's `then` branch to run.
+/// A predicate on a key. A conditional operation runs its `then` branch if all its conditions hold.
 public sealed interface Condition extends ProgramCondition {
   @Override
   byte[] key();
 
-  /// How the key's property relates to the operand; an absent key has no value, and timestamp 0.
+  /// How the key's value or timestamp compares with the operand. An absent key has no value and has
+  /// timestamp 0.
   enum Relation {
     EQUAL,
     NOT_EQUAL,
@@ -55,7 +56,7 @@ public sealed interface Condition extends ProgramCondition {
     return new Timestamp(key, relation, timestamp);
   }
 
-  /// Holds while nobody has written the key since the version with this timestamp was read.
+  /// Returns a condition that holds if the key's newest version still has this timestamp.
   static Condition unchangedSince(byte[] key, HlcTimestamp timestamp) {
     return timestamp(key, Relation.EQUAL, timestamp);
   }

@@ -2,8 +2,8 @@ package io.halcyon.client;
 
 import java.util.List;
 
-/// An atomic operation on keys of one shard (give them a common hash tag `{...}`): when all
-/// conditions hold, one branch is run, else the other.
+/// An atomic if-then-else operation. If all conditions hold, the `then` branch runs; if not, the
+/// `otherwise` branch runs.
 ///
 /// ```java
 /// client.conditional(
@@ -12,7 +12,8 @@ import java.util.List;
 ///         .otherwise(Action.get("{job1}.owner")));
 /// ```
 ///
-/// Immutable.
+/// Keys with the same hash tag `{...}` are on the same shard. If the keys are on several shards,
+/// the operation runs as a transaction and its results are limited to 64 KiB. Immutable.
 public record Conditional(
     List<Condition> conditions, List<Action> thenActions, List<Action> otherwiseActions) {
   public Conditional {

@@ -3,8 +3,10 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 
-/// @param succeeded whether all conditions held, so that the `then` branch was run
-/// @param results one for each action of the branch that was run, in order
+/// The result of a conditional operation.
+///
+/// @param succeeded whether all conditions held, so that the `then` branch ran
+/// @param results one result for each action of the branch that ran, in order
 public record ConditionalResult(
     boolean succeeded, List<ActionResult> results, HlcTimestamp timestamp) {
   public ConditionalResult {

@@ -3,10 +3,10 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 
-/// What the deletion of a key or a range with [WriteOptions] came to.
+/// The result of deleting a range, or of deleting a key with [WriteOptions].
 ///
-/// @param deleted how many keys there were
-/// @param previous their pairs in key order, if those were asked for
+/// @param deleted the number of keys deleted
+/// @param previous the deleted entries in key order; empty unless requested
 public record DeleteRangeResult(HlcTimestamp timestamp, long deleted, List<Entry> previous) {
   public DeleteRangeResult {
     previous = List.copyOf(previous);

@@ -2,5 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// @param existed whether there was something to delete
+/// The result of deleting a key.
+///
+/// @param existed whether the key existed
 public record DeleteResult(boolean existed, HlcTimestamp timestamp) {}

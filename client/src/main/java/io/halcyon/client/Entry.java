@@ -5,11 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A key with the version that was read. The arrays belong to the receiver.
+/// A key and the version of it that was read. The caller owns the arrays.
 ///
-/// @param value empty when only keys were asked for
-/// @param timestamp of the write that made this version
-/// @param expiresAtMillis milliseconds since 1970; 0 when it does not expire
+/// @param value empty in a keys-only scan
+/// @param timestamp the commit timestamp of this version
+/// @param expiresAtMillis the expiry time in milliseconds since the Unix epoch; 0 if the key does
+///   not expire
 public record Entry(byte[] key, byte[] value, HlcTimestamp timestamp, long expiresAtMillis) {
   /// Returns the key read as UTF-8.
   public String keyText() {

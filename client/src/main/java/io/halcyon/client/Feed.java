@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Every change of tables or keys, once, in the order of commits.
+/// A change feed: delivers every change to a set of tables or keys once, in commit order.
 ///
-/// When its stream breaks, it goes on by itself, on another router if need be, right behind the
-/// last batch. Whoever keeps a batch's position together with what he has made of the batch can go
-/// on in another process, without loss or double.
+/// If its stream breaks, the feed resumes after the last batch, on another router if necessary. To
+/// resume in another process without gaps or duplicates, store each batch's position atomically
+/// with the results of processing the batch.
 ///
-/// {@link #next} and {@link #poll} are for one thread; {@link #close} for any.
+/// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
+/// waits closes the feed. Any thread may call {@link #close}.
 public final class Feed implements AutoCloseable {
   private static final Duration FOREVER = Duration.ofDays(365);
-  // A page of the initial scan may take its time.
+  // One page of the initial scan can take a long time.
   private static final Duration SILENCE_MARGIN = Duration.ofSeconds(30);
   private static final int SILENT_INTERVALS = 3;
 
@@ -32,7 +33,7 @@ public final class Feed implements AutoCloseable {
   private volatile String position;
   private volatile long openedAt;
 
-  /// What has come of an event that is too large for one message.
+  /// The parts received so far of an event that is too large for one message.
   private ByteString begun = ByteString.EMPTY;
 
   Feed(Session session, FeedSpec spec) {
@@ -66,31 +67,33 @@ public final class Feed implements AutoCloseable {
     stream.open();
   }
 
-  /// Returns where another feed of the same goes on behind the last batch; empty before the first.
+  /// Returns the position after the last batch. A new feed of the same tables and keys can resume
+  /// from it. Before the first batch, this is the position of the {@link FeedSpec}, which may be
+  /// empty.
   public String position() {
     return position;
   }
 
-  /// Returns a timestamp at or above everything that was committed when the feed was opened: with a
-  /// batch that is resolved up to there it has caught up. Empty before the first batch, and from
-  /// routers that are too old to tell.
+  /// Returns a timestamp at or above every commit that preceded the opening of the feed. The feed
+  /// has caught up once a batch's resolved timestamp reaches it. Empty before the first batch, and
+  /// if the router's version does not report it.
   public Optional<HlcTimestamp> openedAt() {
     return openedAt == 0 ? Optional.empty() : Optional.of(Answers.timestamp(openedAt));
   }
 
   /// Waits for the next batch.
   ///
-  /// @return empty when the feed has been closed, or has ended
-  /// @throws HalcyonException if it cannot go on: with `OutOfRange` if what has changed since its
-  ///   position is no longer known, with `Invalid` if it may not read what it follows
+  /// @return empty if the feed is closed or has ended
+  /// @throws HalcyonException if the feed cannot continue: `OutOfRange` if the history after its
+  ///   position is no longer available, `Denied` if the role may not read the tables or keys
   public Optional<FeedBatch> next() {
     return poll(FOREVER);
   }
 
-  /// Waits for the next batch, but not longer than `patience`.
+  /// Waits up to `patience` for the next batch.
   ///
-  /// @return empty when none came in time, or the feed has been closed or has ended
-  /// @throws HalcyonException as {@link #next}
+  /// @return empty if the wait timed out, or if the feed is closed or has ended
+  /// @throws HalcyonException as for {@link #next}
   public Optional<FeedBatch> poll(Duration patience) {
     FollowResponse response = nextWhole(patience);
     if (response == null) {
@@ -113,7 +116,8 @@ public final class Feed implements AutoCloseable {
             response.getEnded()));
   }
 
-  /// Returns the next message that has a position, with an event that came in parts as its last.
+  /// Returns the next message that has a position. An event that arrived in parts is reassembled
+  /// and appended to the message's events.
   private @Nullable FollowResponse nextWhole(Duration patience) {
     long until = session.nowNanos() + patience.toNanos();
     FollowResponse response = stream.poll(patience);
@@ -162,12 +166,12 @@ public final class Feed implements AutoCloseable {
         event.hasBefore() ? event.getBefore().toByteArray() : null);
   }
 
-  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  /// Returns whether the feed has ended or failed, or it or its client was closed.
   public boolean isClosed() {
     return stream.isClosed();
   }
 
-  /// Ends the feed; a waiting {@link #next} returns empty. Any number of times.
+  /// Closes the feed. A blocked {@link #next} returns empty. Idempotent.
   @Override
   public void close() {
     stream.close();

@@ -4,13 +4,15 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 import java.util.Optional;
 
-/// Changes that arrived together.
+/// A batch of changes from a change feed.
 ///
-/// @param events in timestamp order
-/// @param resolved everything committed at or below it has been delivered with this batch, and
-///   nothing above it; empty in the midst of a transaction or of the initial scan
-/// @param position a feed of the same tables and keys can go on right behind this batch
-/// @param ended all tables are dropped: this is the last batch
+/// @param events the changes, in timestamp order
+/// @param resolved the resolved timestamp: this batch and earlier ones contain every change
+///   committed at or below it, and none above it. Empty if the batch ends inside a transaction or
+///   the initial scan
+/// @param position the position from which a feed of the same tables and keys resumes after this
+///   batch
+/// @param ended whether this is the last batch, because all the feed's tables were dropped
 public record FeedBatch(
     List<FeedEvent> events, Optional<HlcTimestamp> resolved, String position, boolean ended) {
   public FeedBatch {

@@ -5,14 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What a change feed tells: a change of a row or of a key-value pair, or of a table as a whole.
+/// An event of a change feed: a change to a row, a key-value pair or a whole table.
 ///
-/// @param timestamp when it was committed; the same for all of a transaction
-/// @param table its name at that time; empty for pairs
-/// @param key of a pair; for a row, the primary key's columns as a JSON object
-/// @param after the value, or the row as a JSON object; null for what is gone. For `ALTER`, the
-///   table's columns and their types
-/// @param before the same as it was before, if that was asked for and there was something
+/// @param timestamp the commit timestamp, which all events of a transaction share
+/// @param table the table's name at that timestamp; empty for a key-value pair
+/// @param key the key of a pair, or a row's primary key columns as a JSON object
+/// @param after the new value, or the new row as a JSON object; null after a deletion. For `ALTER`,
+///   the table's columns and their types
+/// @param before the previous value or row; null unless it was requested and existed
 public record FeedEvent(
     Operation operation,
     HlcTimestamp timestamp,
@@ -20,18 +20,18 @@ public record FeedEvent(
     byte[] key,
     byte @Nullable [] after,
     byte @Nullable [] before) {
-  /// What has happened.
+  /// The kind of change.
   public enum Operation {
-    /// It was there when the initial scan was made, or when a table got new contents at once.
+    /// An existing row or pair, from the initial scan or from a table whose contents were replaced.
     READ,
     INSERT,
     UPDATE,
     DELETE,
-    /// The table is empty, or written anew: what there is follows as `READ`.
+    /// The table was emptied or rewritten. Its new rows, if any, follow as `READ` events.
     TRUNCATE,
-    /// The table has other columns or another name.
+    /// The table's columns or name changed.
     ALTER,
-    /// The table is gone.
+    /// The table was dropped.
     DROP
   }
 
@@ -40,12 +40,12 @@ public record FeedEvent(
     return text(key);
   }
 
-  /// Returns what there is now, read as UTF-8.
+  /// Returns the new value or row, decoded as UTF-8.
   public Optional<String> afterText() {
     return Optional.ofNullable(after).map(FeedEvent::text);
   }
 
-  /// Returns what there was before, read as UTF-8.
+  /// Returns the previous value or row, decoded as UTF-8.
   public Optional<String> beforeText() {
     return Optional.ofNullable(before).map(FeedEvent::text);
   }

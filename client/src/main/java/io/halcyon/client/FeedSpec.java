@@ -5,15 +5,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What a change feed follows, and from when. Immutable.
+/// The tables and keys of a change feed, and its starting point. Immutable.
 ///
-/// @param tables names as in SQL
-/// @param keyPrefixes what the keys of pairs begin with; one that is empty stands for all
-/// @param position where an earlier feed of the same has ended; empty for none
-/// @param after only what was committed later; {@link HlcTimestamp#ZERO}: from now on
-/// @param initialScan first all that is there
-/// @param before with rows and values as they were before each change
-/// @param progress how often a batch comes although nothing changed
+/// @param tables table names in SQL syntax
+/// @param keyPrefixes prefixes of key-value keys; an empty prefix matches all keys
+/// @param position the position of an earlier feed of the same tables and keys; empty for none. It
+///   takes precedence over `after`
+/// @param after the feed delivers only changes committed after this timestamp; {@link
+///   HlcTimestamp#ZERO} starts at the current time
+/// @param initialScan whether the feed first delivers all existing rows and pairs
+/// @param before whether events include the previous row or value
+/// @param progress the interval between batches while nothing changes; 10 ms to 10 minutes
 public record FeedSpec(
     List<String> tables,
     List<byte[]> keyPrefixes,
@@ -33,7 +35,7 @@ public record FeedSpec(
     }
   }
 
-  /// Returns a feed of tables and of the pairs whose keys begin with prefixes.
+  /// Returns a specification for the given tables and key prefixes.
   public static FeedSpec of(List<String> tables, List<byte[]> keyPrefixes) {
     return new FeedSpec(tables, keyPrefixes, "", HlcTimestamp.ZERO, false, false, PROGRESS_DEFAULT);
   }
@@ -46,7 +48,7 @@ public record FeedSpec(
     return of(List.of(), Stream.of(prefixes).map(Text::utf8).toList());
   }
 
-  /// Goes on where a batch of an earlier feed has ended.
+  /// Returns a copy that resumes from the position of an earlier feed's batch.
   public FeedSpec from(String earlier) {
     return new FeedSpec(tables, keyPrefixes, earlier, after, initialScan, before, progress);
   }
@@ -55,12 +57,12 @@ public record FeedSpec(
     return new FeedSpec(tables, keyPrefixes, position, timestamp, initialScan, before, progress);
   }
 
-  /// With all that is there first.
+  /// Returns a copy that first delivers all existing rows and pairs.
   public FeedSpec withInitialScan() {
     return new FeedSpec(tables, keyPrefixes, position, after, true, before, progress);
   }
 
-  /// With what there was before each change.
+  /// Returns a copy whose events include the previous row or value.
   public FeedSpec withBefore() {
     return new FeedSpec(tables, keyPrefixes, position, after, initialScan, true, progress);
   }

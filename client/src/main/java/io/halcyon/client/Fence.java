@@ -1,9 +1,9 @@
 package io.halcyon.client;
 
-/// A lock's name with the fencing token of one holder. A write that is conditioned on it takes
-/// effect only while the lock is held under that token. It may be handed to other processes.
+/// A lock name and the fencing token of one holder. A fenced write is applied only while the lock
+/// is held with that token. A fence may be passed to other processes.
 ///
-/// @param token greater than that of every earlier holder of the name
+/// @param token greater than the token of every earlier holder of the lock
 public record Fence(String name, long token) {
   io.halcyon.proto.v1.Fence message() {
     return io.halcyon.proto.v1.Fence.newBuilder()

@@ -3,7 +3,8 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Optional;
 
-/// What a read found, and when.
+/// The result of reading a key.
 ///
-/// @param readTimestamp the snapshot it was read in; reading there again gives the same answer
+/// @param readTimestamp the snapshot timestamp; another read at this timestamp returns the same
+///   result
 public record GetResult(Optional<Entry> entry, HlcTimestamp readTimestamp) {}

@@ -18,18 +18,20 @@ import org.jspecify.annotations.Nullable;
 /// ```java
 /// try (HalcyonClient client = HalcyonClient.connect("127.0.0.1:7400", "127.0.0.1:7401")) {
 ///   client.put("greeting", "hello");
-///   String text = client.get("greeting").map(Entry::text).orElse("nobody there");
+///   String text = client.get("greeting").map(Entry::text).orElse("not found");
 /// }
 /// ```
 ///
-/// Single operations are linearizable unless {@link ReadOptions} ask for less. Keys are 1 byte to 8
-/// KiB, values up to 1 MiB; text is UTF-8. Each call retries within its timeout, a write always
-/// under the same request id, so that it takes effect at most once.
+/// Single operations are linearizable unless {@link ReadOptions} select a weaker guarantee. Keys
+/// are 1 byte to 8 KiB, and values are at most 1 MiB. Strings are encoded as UTF-8. The client
+/// retries each call within its timeout. All attempts of a write share one request ID, so the write
+/// is applied at most once.
 ///
-/// Every method that talks to the cluster may throw {@link HalcyonException}, whose `failure()` is
-/// one of a closed set of kinds. Above all: after `Ambiguous` a write may have been applied.
+/// Every method that contacts the cluster may throw {@link HalcyonException}. Its `failure()` is
+/// one of the kinds of {@link Failure}. After `Ambiguous`, a write may or may not have been
+/// applied.
 ///
-/// Thread-safe; one instance serves a whole process, and shares its connections among all threads.
+/// Thread-safe. One instance is enough for a process: all threads share its connections.
 public final class HalcyonClient implements AutoCloseable {
   private final Session session;
   private final AsyncClient async;
@@ -45,14 +47,15 @@ public final class HalcyonClient implements AutoCloseable {
     this.sql = sql;
   }
 
-  /// Connects in the background with default settings.
+  /// Creates a client with default settings, which connects in the background.
   ///
-  /// @param addresses of routers, `host:port`
+  /// @param addresses the routers, each as `host:port`
   public static HalcyonClient connect(String... addresses) {
     return builder().addresses(addresses).build();
   }
 
-  /// Connects in the background. The timeout ends SQL statements only if it is not the default.
+  /// Creates a client, which connects in the background. The configured timeout applies to SQL
+  /// statements only if it differs from the default.
   public static HalcyonClient connect(ClientConfig config) {
     return connect(config, !config.timeout().equals(ClientConfig.DEFAULT.timeout()), () -> "");
   }
@@ -71,13 +74,15 @@ public final class HalcyonClient implements AutoCloseable {
     return new ClientBuilder();
   }
 
-  /// Returns the same client with another timeout for its calls; closing either closes both.
+  /// Returns a view of this client with a different timeout per call. Closing either closes both.
+  ///
+  /// @throws IllegalArgumentException unless the timeout is 1 ms to 1 hour
   public HalcyonClient withTimeout(Duration timeout) {
     return new HalcyonClient(
         session, async.withTimeout(timeout), sql.withTimeout(timeout), calls.withTimeout(timeout));
   }
 
-  /// Returns the operations as futures, with this client's timeout.
+  /// Returns the asynchronous API, with this client's timeout.
   public AsyncClient async() {
     return async;
   }
@@ -90,7 +95,7 @@ public final class HalcyonClient implements AutoCloseable {
     return async.awaitRead(async.get(key));
   }
 
-  /// Reads a key, and tells in which snapshot.
+  /// Reads a key. The result includes the snapshot timestamp.
   public GetResult get(byte[] key, ReadOptions options) {
     return async.awaitRead(async.get(key, options));
   }
@@ -125,7 +130,7 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Writes a key that expires.
   ///
-  /// @param ttl time to live; zero: for ever
+  /// @param ttl the time to live; zero means that the key never expires
   public HlcTimestamp put(byte[] key, byte[] value, Duration ttl) {
     return async.await(async.put(key, value, ttl));
   }
@@ -134,9 +139,11 @@ public final class HalcyonClient implements AutoCloseable {
     return put(Text.utf8(key), Text.utf8(value), ttl);
   }
 
-  /// Writes a key with a lease, under a fence, or for its previous value.
+  /// Writes a key. The options can attach it to a lease, fence the write, or request the previous
+  /// value.
   ///
-  /// @throws HalcyonException with `WrongValue` if the lease has ended or the token is stale
+  /// @throws HalcyonException with `WrongValue` if the lease has ended or the fencing token is
+  ///   stale
   public PutResult put(byte[] key, byte[] value, WriteOptions options) {
     return keys.put(key, value, options);
   }
@@ -145,7 +152,8 @@ public final class HalcyonClient implements AutoCloseable {
     return put(Text.utf8(key), Text.utf8(value), options);
   }
 
-  /// Deletes a key under a fence, or for its previous value.
+  /// Deletes a key. The options can fence the delete or request the previous value; a lease is
+  /// `Invalid`.
   public DeleteRangeResult delete(byte[] key, WriteOptions options) {
     return keys.delete(key, options);
   }
@@ -154,7 +162,7 @@ public final class HalcyonClient implements AutoCloseable {
     return delete(Text.utf8(key), options);
   }
 
-  /// Deletes all keys of a range, atomically: at most 100,000.
+  /// Deletes all keys of a range atomically. The range may contain at most 100,000 keys.
   public DeleteRangeResult deleteRange(KeyRange range, WriteOptions options) {
     return keys.deleteRange(range, options);
   }
@@ -185,7 +193,7 @@ public final class HalcyonClient implements AutoCloseable {
     return async.await(async.increment(key, delta));
   }
 
-  /// Writes several keys atomically, on whatever shards they are.
+  /// Writes several keys atomically. The keys may be on different shards.
   public BatchResult batch(List<? extends Write> writes) {
     return async.await(async.batch(writes));
   }
@@ -199,10 +207,10 @@ public final class HalcyonClient implements AutoCloseable {
     return async.await(async.conditional(conditional));
   }
 
-  /// Replaces a value if it is the expected one.
+  /// Sets a key's value if its current value equals `expected`.
   ///
-  /// @param expected null: only if the key is absent
-  /// @return whether it was replaced
+  /// @param expected the expected value, or null to require that the key is absent
+  /// @return whether the value was written
   public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte[] value) {
     return async.await(async.compareAndSet(key, expected, value));
   }
@@ -211,19 +219,20 @@ public final class HalcyonClient implements AutoCloseable {
     return async.await(async.compareAndSet(key, expected, value));
   }
 
-  /// Returns the pairs of a scan, which are fetched while they are iterated over.
+  /// Returns the entries of a scan. They are fetched lazily during iteration.
   public ScanResult scan(Scan scan) {
     return new ScanResult(async, scan);
   }
 
-  /// Reads one page of a scan, to be continued by its token, also elsewhere and later.
+  /// Reads one page of a scan. The page's token continues the scan, also later or from another
+  /// client.
   ///
-  /// @param pageToken from the page before; empty for the first
+  /// @param pageToken the token of the previous page; empty for the first page
   public ScanPage scanPage(Scan scan, byte[] pageToken) {
     return async.awaitRead(async.scanPage(scan, pageToken));
   }
 
-  /// Runs a transaction: serializable, over any keys.
+  /// Runs a serializable transaction over any keys, with automatic retries.
   ///
   /// ```java
   /// long left = client.transact(txn -> {
@@ -233,14 +242,15 @@ public final class HalcyonClient implements AutoCloseable {
   /// });
   /// ```
   ///
-  /// The body is run again when the transaction loses to another, or its router is lost, with
-  /// jittered pauses and within this client's timeout; so it must have no effects but through its
-  /// argument, and must let `HalcyonException` pass. An exception of its own rolls back, and is
-  /// thrown. All attempts are one request, of which at most one takes effect.
+  /// The client runs the body again after a conflict, or if the router becomes unavailable. It
+  /// retries with jittered backoff, within this client's timeout. The body must therefore have no
+  /// side effects outside the transaction, and must let `HalcyonException` propagate. If the body
+  /// throws any other exception, the client rolls back and rethrows it. All attempts share one
+  /// request ID, so at most one commits.
   ///
-  /// @return what the body returned in the attempt that took effect
-  /// @throws HalcyonException with the last failure if no attempt took effect in time, or
-  ///   `Ambiguous` if one may have; `Unsupported` if the cluster does not serve transactions
+  /// @return the body's result in the attempt that committed
+  /// @throws HalcyonException with the last failure if no attempt committed in time, `Ambiguous` if
+  ///   an attempt may have committed, or `Unsupported` if the cluster does not support transactions
   public <T> T transact(Function<TransactionContext, T> body) {
     return transact(TransactionOptions.DEFAULT, body);
   }
@@ -249,66 +259,70 @@ public final class HalcyonClient implements AutoCloseable {
     return new TransactRun<>(session, async, options, body).run();
   }
 
-  /// Runs a whole transaction in one message, at the router: serializable, over any keys.
+  /// Sends a whole transaction in one request. The router runs it with serializable isolation, over
+  /// any keys.
   ///
-  /// @throws HalcyonException `WrongValue` or `Invalid` if a step cannot be evaluated: nothing took
-  ///   effect. `Ambiguous`: it may have
+  /// @throws HalcyonException with `WrongValue` or `Invalid` if a step cannot be evaluated, in
+  ///   which case nothing was applied; with `Ambiguous` if the program may have committed
   public ProgramResult execute(Program program) {
     CompletableFuture<ProgramResult> result = async.execute(program);
     return program.writes() ? async.await(result) : async.awaitRead(result);
   }
 
-  /// Runs a program under a fence, or attaches all keys that it puts to a lease.
+  /// Runs a program. The options can fence it, or attach every key that it puts to a lease.
+  /// Requesting previous values is `Invalid`.
   ///
-  /// @throws HalcyonException with `WrongValue` if the lease has ended or the token is stale
+  /// @throws HalcyonException with `WrongValue` if the lease has ended or the fencing token is
+  ///   stale
   public ProgramResult execute(Program program, WriteOptions options) {
     return keys.execute(program, options);
   }
 
-  /// Returns the leases, with this client's timeout.
+  /// Returns the lease API, with this client's timeout.
   public Leases leases() {
     return new Leases(calls);
   }
 
-  /// Returns the locks and elections, with this client's timeout.
+  /// Returns the lock and election API, with this client's timeout.
   public Locks locks() {
     return new Locks(calls);
   }
 
-  /// Watches a range, with previous values; the caller closes the watch.
+  /// Watches a range of keys. Changes include the previous value. The caller must close the watch.
   ///
-  /// @param after only changes with a greater timestamp; [HlcTimestamp#ZERO]: from now on
+  /// @param after the watch delivers only changes with a greater timestamp; [HlcTimestamp#ZERO]
+  ///   starts at the current time
   public RangeWatch watchRange(KeyRange range, HlcTimestamp after) {
     return RangeWatch.open(session, range, after);
   }
 
-  /// Begins an explicit transaction, to be closed by the caller.
+  /// Begins an explicit transaction. The caller must close it.
   public Transaction begin(TransactionOptions options) {
     return new Transaction(async, async.awaitRead(async.begin(options)));
   }
 
-  /// Asks what became of a transaction's request; see {@link CommitOutcome.Ambiguous}.
+  /// Looks up whether a transaction committed; see {@link CommitOutcome.Ambiguous}.
   ///
-  /// @return empty if no attempt of it has committed so far; one that is under way still may
+  /// @return empty if no attempt has committed yet; an attempt in flight may still commit
   public Optional<CommitOutcome.Committed> transactionStatus(RequestId request, byte[] anchor) {
     return async.awaitRead(async.transactionStatus(request, anchor));
   }
 
-  /// Returns the client's SQL, with default settings.
+  /// Returns the SQL API, with default session options.
   public SqlClient sql() {
     return sql;
   }
 
-  /// Watches changes; the caller takes them from the watch, and closes it.
+  /// Watches a key or a prefix. The caller polls the watch for changes, and must close it.
   ///
-  /// @throws HalcyonException with `Invalid` for a wrong key
+  /// @throws HalcyonException with `Invalid` if the key is invalid
   public Watch watch(WatchSpec spec) {
     Watch watch = new Watch(session, spec);
     watch.open();
     return watch;
   }
 
-  /// Watches changes; the listener is told of them, on a thread of its own, until the watch is
+  /// Watches a key or a prefix, and calls the listener on a dedicated thread until the watch is
   /// closed.
   public Watch watch(WatchSpec spec, WatchListener listener) {
     Watch watch = watch(spec);
@@ -316,20 +330,22 @@ public final class HalcyonClient implements AutoCloseable {
     return watch;
   }
 
-  /// Follows every change of tables or keys; the caller takes them from the feed, and closes it.
+  /// Opens a change feed of tables or keys. The caller polls the feed for changes, and must close
+  /// it.
   public Feed feed(FeedSpec spec) {
     Feed feed = new Feed(session, spec);
     feed.open();
     return feed;
   }
 
-  /// Keeps the history after a feed's position from garbage collection, so that the feed can resume
-  /// there until the position is as old as `node.replica.protection-max` (72 h). Call it about once
-  /// a minute, with a position that has been stored.
+  /// Protects the history after a feed position from garbage collection. The feed can then resume
+  /// from the position until it is older than `node.replica.protection-max` (72 h). Call this
+  /// method about once a minute, with a position that the application has stored.
   ///
-  /// @param name of the protection, among those of this role; a later call moves it
-  /// @throws HalcyonException with `OutOfRange` if that history is gone, and with `Unsupported`
-  ///   below cluster version 15
+  /// @param name identifies the protection within the caller's role; a later call with the same
+  ///   name moves it
+  /// @throws HalcyonException with `OutOfRange` if the history is no longer available, or with
+  ///   `Unsupported` below cluster version 15
   public void protectFeed(String name, String position) {
     if (position.isEmpty()) {
       throw new IllegalArgumentException("the position to protect is empty");
@@ -349,10 +365,12 @@ public final class HalcyonClient implements AutoCloseable {
         ProtectFeedRequest.newBuilder().setName(Text.wellFormed(name)).build());
   }
 
-  /// Fails what is under way with `Unavailable` (writes that were sent: `Ambiguous`), ends watches,
-  /// feeds and SQL sessions, and disconnects. The leases that the client renews are revoked, which
-  /// releases their locks; [Lease#lost] and [WatchListener#failed] report it. Waits up to two
-  /// seconds for the revocations, and as long for listeners to return.
+  /// Closes the client and its watches, feeds and SQL sessions. Calls in flight fail with
+  /// `Unavailable`, or with `Ambiguous` if they are writes that were already sent.
+  ///
+  /// The leases that the client renews are revoked, which releases their locks. [Lease#lost] and
+  /// [WatchListener#failed] report the close. This method waits up to two seconds for the
+  /// revocations, and up to two more for listeners to return.
   @Override
   public void close() {
     sql.close();

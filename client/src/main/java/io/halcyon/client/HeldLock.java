@@ -1,6 +1,7 @@
 package io.halcyon.client;
 
-/// A lock that was acquired, or an election that was won. It is lost with its lease. Thread-safe.
+/// An acquired lock, or the leadership of an election. It is released when its lease ends.
+/// Thread-safe.
 public final class HeldLock implements AutoCloseable {
   private final Locks locks;
   private final long lease;
@@ -12,19 +13,20 @@ public final class HeldLock implements AutoCloseable {
     this.fence = fence;
   }
 
-  /// Returns what to condition writes on.
+  /// Returns the fence that makes a write conditional on holding this lock.
   public Fence fence() {
     return fence;
   }
 
-  /// Publishes another value; the token stays.
+  /// Publishes a new value. The fencing token does not change.
   ///
-  /// @throws HalcyonException with `WrongValue` if the lock is lost
+  /// @throws HalcyonException with `WrongValue` if the lock is no longer held
   public void proclaim(String value) {
     locks.proclaim(fence, value);
   }
 
-  /// Releases the lock, or resigns; nothing happens if it is lost or the client is closed.
+  /// Releases the lock or resigns the leadership. Does nothing if the lock is no longer held or the
+  /// client is closed.
   @Override
   public void close() {
     if (!locks.isClientClosed()) {

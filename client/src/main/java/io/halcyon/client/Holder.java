@@ -1,6 +1,7 @@
 package io.halcyon.client;
 
-/// Who holds a lock, or leads an election.
+/// The holder of a lock, or the leader of an election.
 ///
-/// @param value as campaigned with or proclaimed; empty for a plain lock
+/// @param value the value that the leader campaigned with or last proclaimed; empty for a plain
+///   lock
 public record Holder(long lease, Fence fence, String value) {}

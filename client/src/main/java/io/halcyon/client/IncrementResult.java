@@ -2,5 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// @param value after the increment
+/// The result of an increment.
+///
+/// @param value the value after the increment
 public record IncrementResult(long value, HlcTimestamp timestamp) {}

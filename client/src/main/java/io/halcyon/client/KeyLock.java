@@ -2,10 +2,10 @@ package io.halcyon.client;
 
 /// How keys are locked in a transaction.
 public record KeyLock(Mode mode, IfHeld ifHeld) {
-  /// Alone, waiting.
+  /// An exclusive lock that waits for other holders, like `SELECT FOR UPDATE`.
   public static final KeyLock FOR_UPDATE = new KeyLock(Mode.EXCLUSIVE, IfHeld.WAIT);
 
-  /// With others that lock for share, waiting.
+  /// A shared lock that waits for exclusive holders, like `SELECT FOR SHARE`.
   public static final KeyLock FOR_SHARE = new KeyLock(Mode.SHARED, IfHeld.WAIT);
 
   public enum Mode {
@@ -17,9 +17,9 @@ public record KeyLock(Mode mode, IfHeld ifHeld) {
   public enum IfHeld {
     /// Wait in a fair queue.
     WAIT,
-    /// Fail with `LockNotAvailable`; the transaction goes on.
+    /// Fail the statement with `LockNotAvailable`. The transaction stays open.
     NOWAIT,
-    /// Leave the key out.
+    /// Skip the key.
     SKIP_LOCKED
   }
 

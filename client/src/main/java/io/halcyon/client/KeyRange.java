@@ -3,10 +3,10 @@ package io.halcyon.client;
 import io.halcyon.core.key.StoredKey;
 import java.util.Arrays;
 
-/// The keys from `start` to before `end`.
+/// The keys from `start` (inclusive) to `end` (exclusive).
 ///
-/// @param start empty: from the first key
-/// @param end empty: to the last key
+/// @param start empty for no lower bound
+/// @param end empty for no upper bound
 public record KeyRange(byte[] start, byte[] end) {
   public static KeyRange of(String start, String end) {
     return new KeyRange(Text.utf8(start), Text.utf8(end));
@@ -21,7 +21,7 @@ public record KeyRange(byte[] start, byte[] end) {
     return key(Text.utf8(key));
   }
 
-  /// Returns the range of the keys that begin with a prefix; with an empty one, of all.
+  /// Returns the range of the keys that begin with a prefix. An empty prefix matches all keys.
   public static KeyRange prefix(byte[] prefix) {
     byte[] end = StoredKey.prefixEnd(prefix);
     return new KeyRange(prefix, end == null ? new byte[0] : end);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A lease that the client renews three times per time to live, until it is closed or lost. Closing
-/// the client revokes it too. Thread-safe.
+/// A lease that the client renews in the background, three times per time to live (TTL), until the
+/// lease is closed or lost. Closing the client also revokes it. Thread-safe.
 public final class Lease implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Lease.class);
   private static final int RENEWALS_PER_TTL = 3;
@@ -28,7 +28,8 @@ public final class Lease implements AutoCloseable {
 
   private volatile boolean endsWithClient;
 
-  /// Counted from before the request was sent, so it ends no later than the cluster's count.
+  /// Measured from before the request was sent, so the lease expires here no later than in the
+  /// cluster.
   private volatile long validUntilNanos;
 
   private Lease(Leases leases, Session session, long id, Duration ttl, long sentNanos) {
@@ -49,15 +50,15 @@ public final class Lease implements AutoCloseable {
     return id;
   }
 
-  /// Returns whether it is alive, as far as the client knows. A process may pause right after
-  /// asking: only a [Fence] makes a write safe.
+  /// Returns whether the lease is alive, as far as the client knows. The process may pause right
+  /// after this check, so only a [Fence] makes a write safe.
   public boolean isAlive() {
     return closed.getCount() > 0 && !lost.isDone() && leftNanos() > 0;
   }
 
-  /// Returns a future that completes with the reason when the lease is found to have ended, or
-  /// could not be renewed within its time to live, and when the client is closed. [#close] does not
-  /// complete it.
+  /// Returns a future that completes with the reason when the lease is lost. That happens when a
+  /// renewal finds that the lease has ended, when no renewal succeeds within the TTL, or when the
+  /// client is closed. [#close] does not complete the future.
   public CompletableFuture<Failure> lost() {
     return lost.copy();
   }
@@ -94,7 +95,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Tells the holder that the lease ends, and then has the renewing thread revoke it.
+  /// Completes [#lost], and then makes the renewal thread revoke the lease.
   void clientCloses() {
     if (closed.getCount() > 0) {
       lost.complete(Session.CLOSED);
@@ -103,7 +104,8 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Returns why the lease is lost; null if it is renewed, or there is time to try again.
+  /// Renews the lease. Returns the failure if the lease is lost; null if it was renewed or there is
+  /// time to retry.
   private @Nullable Failure renew() {
     long sentNanos = session.nowNanos();
     long left = validUntilNanos - sentNanos;
@@ -121,14 +123,15 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Stops renewing the lease, and leaves it to expire or to be [adopted][Leases#adopt].
+  /// Stops renewing the lease without revoking it. The lease expires unless it is
+  /// [adopted][Leases#adopt].
   public void stopRenewing() {
     closed.countDown();
   }
 
-  /// Stops renewing the lease, and revokes it.
+  /// Stops renewing the lease and revokes it.
   ///
-  /// @throws HalcyonException if it could not be revoked; then it expires
+  /// @throws HalcyonException if the revocation fails; the lease then expires after its TTL
   @Override
   public void close() {
     stopRenewing();

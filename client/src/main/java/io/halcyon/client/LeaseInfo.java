@@ -3,10 +3,10 @@ package io.halcyon.client;
 import java.time.Duration;
 import java.util.List;
 
-/// A lease that is alive.
+/// The state of a live lease.
 ///
-/// @param ttl as granted
-/// @param keys attached to it, in key order
+/// @param ttl the time to live that was granted
+/// @param keys the keys attached to the lease, in key order
 public record LeaseInfo(long id, Duration ttl, Duration remaining, List<byte[]> keys) {
   public LeaseInfo {
     keys = List.copyOf(keys);

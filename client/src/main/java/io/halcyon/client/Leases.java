@@ -10,8 +10,9 @@ import io.halcyon.proto.v1.TimeToLiveRequest;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Leases: when one expires or is revoked, its keys are deleted and its locks released, atomically.
-/// A lease belongs to the role that it was granted to. Thread-safe.
+/// Grants, renews and revokes leases. When a lease expires or is revoked, the cluster atomically
+/// deletes its keys and releases its locks. A lease belongs to the role that it was granted to.
+/// Thread-safe.
 public final class Leases {
   private final RetriedCalls calls;
 
@@ -19,15 +20,16 @@ public final class Leases {
     this.calls = calls;
   }
 
-  /// Grants a lease, and keeps it alive until it is closed.
+  /// Grants a lease, and renews it in the background until it is closed.
   ///
-  /// @param ttl 1 second to 365 days; longer than a failover if it is to survive one
+  /// @param ttl 1 second to 365 days. To survive a failover, the lease needs a TTL longer than the
+  ///   failover
   public Lease grant(Duration ttl) {
     long sentNanos = calls.session().nowNanos();
     return Lease.start(this, calls.session(), create(ttl), ttl, sentNanos);
   }
 
-  /// Grants a lease that is not renewed, except by [#keepAlive]; returns its id.
+  /// Grants a lease and returns its ID. The caller must renew it with [#keepAlive].
   public long create(Duration ttl) {
     GrantLeaseRequest request =
         GrantLeaseRequest.newBuilder()
@@ -37,9 +39,9 @@ public final class Leases {
     return calls.write(UnaryMethod.GRANT, request).getLease();
   }
 
-  /// Keeps an existing lease alive until it is closed.
+  /// Renews an existing lease in the background until the returned [Lease] is closed.
   ///
-  /// @return empty if it has ended
+  /// @return empty if the lease has ended
   public Optional<Lease> adopt(long id) {
     long sentNanos = calls.session().nowNanos();
     LeaseStatus status = calls.read(UnaryMethod.KEEP_ALIVE, renewal(id));
@@ -50,12 +52,12 @@ public final class Leases {
         : Optional.empty();
   }
 
-  /// Starts a lease's time to live anew; returns false if it has ended.
+  /// Renews a lease once, which resets its time to live. Returns false if the lease has ended.
   public boolean keepAlive(long id) {
     return calls.read(UnaryMethod.KEEP_ALIVE, renewal(id)).getAlive();
   }
 
-  /// Leaves time for another router if one is silent.
+  /// Limits each attempt to half of `within`, which leaves time to try another router.
   boolean keepAlive(long id, Duration within) {
     Duration usual = calls.session().retry().attemptTimeout();
     Duration half = within.dividedBy(2);
@@ -67,14 +69,14 @@ public final class Leases {
     return KeepAliveRequest.newBuilder().setLease(id).build();
   }
 
-  /// Ends a lease now; returns false if there was none.
+  /// Revokes a lease. Returns false if it did not exist.
   public boolean revoke(long id) {
     RevokeLeaseRequest request =
         RevokeLeaseRequest.newBuilder().setLease(id).setRequestId(calls.nextId()).build();
     return calls.write(UnaryMethod.REVOKE, request).getExisted();
   }
 
-  /// Returns the time that a lease has left, and its keys; empty if it has ended.
+  /// Returns a lease's remaining time and its keys; empty if the lease has ended.
   public Optional<LeaseInfo> timeToLive(long id) {
     LeaseStatus status =
         calls.read(

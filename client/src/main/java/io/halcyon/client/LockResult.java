@@ -3,10 +3,10 @@ package io.halcyon.client;
 import java.util.List;
 import java.util.Optional;
 
-/// What a lock has got.
+/// The result of locking keys in a transaction.
 ///
-/// @param entries the newest version of each key that was locked, in the order asked
-/// @param skipped keys that others had locked
+/// @param entries the newest version of each locked key, in request order
+/// @param skipped the keys that were skipped because other transactions had locked them
 public record LockResult(List<Optional<Entry>> entries, List<byte[]> skipped) {
   public LockResult {
     entries = List.copyOf(entries);

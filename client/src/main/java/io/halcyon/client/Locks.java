@@ -12,11 +12,12 @@ import io.halcyon.proto.v1.ReleaseRequest;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Fair locks and elections on leases. An election is a lock whose holder publishes a value.
+/// Fair distributed locks and leader elections, based on leases. An election is a lock whose holder
+/// publishes a value.
 ///
-/// The holder is the lease, not the thread: give each contender a lease of its own. Thread-safe.
+/// A lock is held by a lease, not by a thread, so each contender needs its own lease. Thread-safe.
 public final class Locks {
-  /// How long one call waits; the lease keeps its place from call to call.
+  /// The maximum wait of one request. The lease keeps its queue position between requests.
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   private static final Duration FOREVER = Duration.ofDays(36_500);
@@ -27,27 +28,28 @@ public final class Locks {
     this.calls = calls;
   }
 
-  /// Waits for a lock, for as long as it takes.
+  /// Acquires a lock, waiting indefinitely.
   ///
   /// @throws HalcyonException with `WrongValue` if the lease ends first
   public HeldLock lock(String name, long lease) {
     return campaign(name, lease, "");
   }
 
-  /// Waits for a lock, and leaves its queue if that takes longer than `patience`, which may be
-  /// zero.
+  /// Waits up to `patience`, which may be zero, to acquire a lock. On timeout, leaves the lock's
+  /// queue and returns empty.
   public Optional<HeldLock> tryLock(String name, long lease, Duration patience) {
     return tryCampaign(name, lease, "", patience);
   }
 
-  /// Waits to be the leader, who publishes a value of at most 1 KiB.
+  /// Waits indefinitely to become the leader, and publishes `value` (at most 1 KiB).
   ///
   /// @throws HalcyonException with `WrongValue` if the lease ends first
   public HeldLock campaign(String name, long lease, String value) {
     return tryCampaign(name, lease, value, FOREVER).orElseThrow();
   }
 
-  /// Waits to be the leader, and withdraws if that takes longer than `patience`, which may be zero.
+  /// Waits up to `patience`, which may be zero, to become the leader. On timeout, withdraws from
+  /// the election and returns empty.
   public Optional<HeldLock> tryCampaign(String name, long lease, String value, Duration patience) {
     boolean waits = patience.toMillis() > 0;
     AcquireRequest.Builder request =
@@ -87,7 +89,8 @@ public final class Locks {
     }
   }
 
-  /// A lease that stayed in the queue would get the lock without anybody knowing.
+  /// Leaves the queue after a failure. Otherwise the lease could acquire the lock later without the
+  /// caller's knowledge.
   private void withdraw(String name, long lease, HalcyonException cause) {
     if (cause.failure() instanceof Failure.WrongValue
         || cause.failure() instanceof Failure.Invalid) {
@@ -105,7 +108,8 @@ public final class Locks {
     }
   }
 
-  /// Gives up a lock or the place in its queue; returns false if the lease had neither.
+  /// Releases a lock or leaves its queue. Returns false if the lease neither held the lock nor
+  /// waited for it.
   public boolean release(String name, long lease) {
     return release(name, lease, 0);
   }
@@ -138,13 +142,13 @@ public final class Locks {
             .build());
   }
 
-  /// Returns who holds a lock; empty if it is free.
+  /// Returns the holder of a lock; empty if the lock is free.
   public Optional<Holder> holder(String name) {
     GetHolderRequest request = GetHolderRequest.newBuilder().setName(Text.byteString(name)).build();
     return holder(name, calls.read(UnaryMethod.GET_HOLDER, request));
   }
 
-  /// Follows who holds a lock; the caller closes the observation.
+  /// Watches the holder of a lock. The caller must close the observation.
   public Observation observe(String name) {
     return Observation.open(calls.session(), name);
   }

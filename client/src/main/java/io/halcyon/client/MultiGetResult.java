@@ -4,9 +4,9 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 import java.util.Optional;
 
-/// What a read of several keys found, all in one snapshot.
+/// The result of reading several keys in one snapshot.
 ///
-/// @param entries in the order of the keys asked for
+/// @param entries one element for each key, in request order; empty for an absent key
 public record MultiGetResult(List<Optional<Entry>> entries, HlcTimestamp readTimestamp) {
   public MultiGetResult {
     entries = List.copyOf(entries);

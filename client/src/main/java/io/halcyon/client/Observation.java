@@ -6,13 +6,16 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The holder of a lock now, then each change of holder or value. It goes on at another router when
-/// its stream breaks; of the changes meanwhile it tells the last.
+/// A watch on a lock: delivers the current holder, and then each change of holder or value. If its
+/// stream breaks, the observation resumes on another router. Of the changes during the
+/// interruption, it delivers only the latest.
 ///
-/// [#poll] is for one thread; [#close] for any.
+/// Only one thread may call [#poll]. Any thread may call [#close].
 public final class Observation implements AutoCloseable {
   private static final Duration SILENCE = Duration.ofSeconds(8);
 
+  /// The new state of the lock.
+  ///
   /// @param holder empty if the lock is free
   public record Change(Optional<Holder> holder) {}
 
@@ -36,10 +39,10 @@ public final class Observation implements AutoCloseable {
     return observation;
   }
 
-  /// Waits for the next change.
+  /// Waits up to `patience` for the next change.
   ///
-  /// @return empty when none came in time, or this has been closed
-  /// @throws HalcyonException if the observation cannot go on
+  /// @return empty if the wait timed out or the observation is closed
+  /// @throws HalcyonException if the observation cannot continue
   public Optional<Change> poll(Duration patience) {
     long until = session.nowNanos() + patience.toNanos();
     while (true) {
@@ -54,7 +57,7 @@ public final class Observation implements AutoCloseable {
     }
   }
 
-  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  /// Returns whether the observation has failed, or it or its client was closed.
   public boolean isClosed() {
     return stream.isClosed();
   }

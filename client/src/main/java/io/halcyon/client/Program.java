@@ -2,8 +2,8 @@ package io.halcyon.client;
 
 import java.util.List;
 
-/// A whole transaction in one message: steps evaluated at the router, over any keys, serializable.
-/// The router restarts it by itself when it loses to another.
+/// A serializable transaction over any keys, sent in one request. The router executes its steps,
+/// and retries them after a conflict.
 ///
 /// ```java
 /// client.execute(
@@ -13,9 +13,9 @@ import java.util.List;
 ///         Write.increment("bob", 10)));
 /// ```
 ///
-/// Each step sees the effects of those before it. Immutable.
+/// Each step sees the effects of earlier steps. Immutable.
 ///
-/// @param steps 1 to 1,000, those of branches included; branches at most 8 deep
+/// @param steps 1 to 1,000 steps, including those in branches. Branches nest at most 8 deep
 /// @param label shown to operators; at most 128 characters
 public record Program(List<ProgramStep> steps, String label) {
   public Program {
@@ -35,7 +35,7 @@ public record Program(List<ProgramStep> steps, String label) {
     return new Program(steps, shown);
   }
 
-  /// Returns whether a step may write, so that it must not take effect twice.
+  /// Returns whether any step may write. Such a program needs a request ID to be idempotent.
   boolean writes() {
     return writes(steps);
   }

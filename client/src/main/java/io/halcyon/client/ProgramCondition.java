@@ -1,14 +1,13 @@
 package io.halcyon.client;
 
-/// What a {@link Program} can make a decision on: a {@link Condition}, or the number that a key
-/// holds.
+/// A predicate in a {@link Program}: a {@link Condition}, or a bound on a key's numeric value.
 public sealed interface ProgramCondition permits Condition, ProgramCondition.NumberBound {
   byte[] key();
 
-  /// Compares a decimal integer value; an absent key counts as zero, and another value fails with
-  /// `WrongValue`.
+  /// Compares a decimal integer value with a bound. An absent key counts as zero. Any other value
+  /// fails with `WrongValue`.
   ///
-  /// @param least whether the number must be at least the bound, rather than at most
+  /// @param least true for an inclusive lower bound, false for an inclusive upper bound
   record NumberBound(byte[] key, boolean least, long bound) implements ProgramCondition {}
 
   static ProgramCondition numberAtLeast(byte[] key, long bound) {

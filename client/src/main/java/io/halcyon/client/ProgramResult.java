@@ -3,29 +3,32 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 
-/// What a {@link Program} came to.
+/// The result of a {@link Program}.
 ///
-/// @param succeeded false: a `require` did not hold, and nothing took effect
-/// @param refusal of the `require` that did not hold; else empty
-/// @param results one for each step that was run, in the order run: those of a branch follow it
-/// @param timestamp when it took effect, or was refused
+/// @param succeeded false if a `require` step failed, in which case nothing was applied
+/// @param refusal the message of the failed `require` step; otherwise empty
+/// @param results one result for each executed step, in execution order. The results of a branch's
+///   steps follow the result of the branch
+/// @param timestamp the timestamp at which the program committed or a `require` step failed
 public record ProgramResult(
     boolean succeeded, String refusal, List<StepResult> results, HlcTimestamp timestamp) {
   public ProgramResult {
     results = List.copyOf(results);
   }
 
-  /// The result of one step: an {@link ActionResult} of an action, else whether its conditions
-  /// held.
+  /// The result of one step: {@link ActionResult} for an action, {@link Held} for a branch or a
+  /// `require` step.
   public sealed interface StepResult permits ActionResult, Held {}
 
-  /// @param held whether the conditions of a branch or a `require` held
+  /// The result of a branch or a `require` step.
+  ///
+  /// @param held whether all its conditions held
   public record Held(boolean held) implements StepResult {}
 
-  /// Returns the result of a step that was an action.
+  /// Returns the result of an action step.
   ///
-  /// @param index among the steps that were run, from 0
-  /// @throws IllegalArgumentException if that step was a decision
+  /// @param index the zero-based index among the executed steps
+  /// @throws IllegalArgumentException if that step was a branch or a `require` step
   public ActionResult action(int index) {
     if (results.get(index) instanceof ActionResult result) {
       return result;

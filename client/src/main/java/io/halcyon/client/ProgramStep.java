@@ -2,12 +2,12 @@ package io.halcyon.client;
 
 import java.util.List;
 
-/// One step of a {@link Program}: an {@link Action}, or a decision.
+/// One step of a {@link Program}: an {@link Action}, a {@link Branch} or a {@link Require}.
 public sealed interface ProgramStep permits Action, ProgramStep.Branch, ProgramStep.Require {
 
-  /// Runs one of two branches.
+  /// Runs `thenSteps` if all conditions hold, and `otherwiseSteps` if not.
   ///
-  /// @param conditions all must hold for `thenSteps`; at least one
+  /// @param conditions at least one
   record Branch(
       List<ProgramCondition> conditions,
       List<ProgramStep> thenSteps,
@@ -28,10 +28,10 @@ public sealed interface ProgramStep permits Action, ProgramStep.Branch, ProgramS
     }
   }
 
-  /// Ends the program without effect unless all conditions hold.
+  /// Aborts the program unless all conditions hold.
   ///
   /// @param conditions at least one
-  /// @param refusal given back with the refusal; at most 1,024 bytes
+  /// @param refusal the message returned if a condition fails; at most 1,024 bytes
   record Require(List<ProgramCondition> conditions, String refusal) implements ProgramStep {
     public Require {
       conditions = List.copyOf(conditions);

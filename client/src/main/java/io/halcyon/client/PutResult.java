@@ -3,7 +3,7 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Optional;
 
-/// What a put with [WriteOptions] came to.
+/// The result of a put with [WriteOptions].
 ///
-/// @param previous empty if the key was absent, or it was not asked for
+/// @param previous the replaced entry; empty if the key was absent or the entry was not requested
 public record PutResult(HlcTimestamp timestamp, Optional<Entry> previous) {}

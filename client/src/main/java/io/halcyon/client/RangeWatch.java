@@ -9,14 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The changes of a range with their previous values: in timestamp order, without gap or duplicate,
-/// and resumed as a [Watch] is. The deletion of an absent key is no change.
+/// A watch on a range of keys that includes previous values. It delivers changes in timestamp
+/// order, without gaps or duplicates, and resumes like a [Watch]. Deleting an absent key produces
+/// no change.
 ///
-/// [#poll] is for one thread; [#close] for any.
+/// Only one thread may call [#poll]. Any thread may call [#close].
 public final class RangeWatch implements AutoCloseable {
   private static final Duration SILENCE = Duration.ofSeconds(8);
 
-  /// @param previous the value that the event has replaced; empty if the key was absent
+  /// A change to one key.
+  ///
+  /// @param previous the value before the event; empty if the key was absent
   public record Change(WatchEvent event, Optional<byte[]> previous) {}
 
   private final LastingStream<WatchResponse> stream;
@@ -46,16 +49,17 @@ public final class RangeWatch implements AutoCloseable {
     return watch;
   }
 
-  /// Returns the timestamp up to which everything has been delivered: another watch can go on from
-  /// here.
+  /// Returns the resolved timestamp: all changes at or below it have been delivered. A new watch
+  /// can resume from it.
   public HlcTimestamp resolved() {
     return new HlcTimestamp(resolved);
   }
 
-  /// Waits for the next changes; those of one transaction come together.
+  /// Waits up to `patience` for the next changes. The changes of one transaction are returned
+  /// together.
   ///
-  /// @return none when none came in time, or the watch has been closed
-  /// @throws HalcyonException if the watch cannot go on
+  /// @return an empty list if the wait timed out or the watch is closed
+  /// @throws HalcyonException if the watch cannot continue
   public List<Change> poll(Duration patience) {
     long until = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
     List<Change> changes = new ArrayList<>();
@@ -81,7 +85,7 @@ public final class RangeWatch implements AutoCloseable {
     return changes;
   }
 
-  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  /// Returns whether the watch has failed, or it or its client was closed.
   public boolean isClosed() {
     return stream.isClosed();
   }

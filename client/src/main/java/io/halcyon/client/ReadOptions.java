@@ -3,14 +3,14 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.time.Duration;
 
-/// How fresh a read must be.
+/// The consistency level of a read.
 public sealed interface ReadOptions {
-  /// Sees every write that was acknowledged before it began; the default.
+  /// The default: the read sees every write that was acknowledged before the read began.
   ReadOptions LINEARIZABLE = new Linearizable();
 
   record Linearizable() implements ReadOptions {}
 
-  /// Sees exactly the snapshot at a timestamp, as long as it has not been collected.
+  /// Reads the snapshot at a timestamp. The snapshot must not have been garbage collected.
   record At(HlcTimestamp timestamp) implements ReadOptions {
     public At {
       if (timestamp.packed() == 0) {
@@ -19,7 +19,8 @@ public sealed interface ReadOptions {
     }
   }
 
-  /// Any replica may answer with a state at most this old.
+  /// A bounded-staleness read: any replica may serve data that is at most `staleness` old (1 ms to
+  /// 1 day).
   record MaxStaleness(Duration staleness) implements ReadOptions {
     public MaxStaleness {
       if (staleness.compareTo(Duration.ofMillis(1)) < 0

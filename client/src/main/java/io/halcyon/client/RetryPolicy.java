@@ -2,15 +2,16 @@ package io.halcyon.client;
 
 import java.time.Duration;
 
-/// How a call is repeated within its deadline. Reads are repeated freely, writes under their
-/// request id.
+/// How the client retries a call within its deadline. Reads are always safe to retry. Writes are
+/// retried with the same request ID, which makes them idempotent.
 ///
-/// @param attemptsMax most attempts of one call; 1 never repeats
-/// @param backoffMin first pause; doubles with each attempt, jittered. Turning to another router
-///   that is connected needs no pause
-/// @param backoffMax longest pause
-/// @param attemptTimeout how long to wait for one router's answer before another one is asked;
-///   without effect while there is only one
+/// @param attemptsMax the maximum number of attempts of one call; 1 disables retries. It does not
+///   limit `transact`, SQL calls, or the reconnection of watches and feeds
+/// @param backoffMin the first backoff, which doubles with each attempt and is jittered. A
+///   pipelined call fails over to another connected router without a backoff
+/// @param backoffMax the maximum backoff
+/// @param attemptTimeout how long to wait for one router before trying another; not enforced if the
+///   client has only one router
 public record RetryPolicy(
     int attemptsMax, Duration backoffMin, Duration backoffMax, Duration attemptTimeout) {
   public static final RetryPolicy DEFAULT =
@@ -35,7 +36,7 @@ public record RetryPolicy(
     }
   }
 
-  /// Returns the longest pause before the attempt after `attempts`, in nanoseconds.
+  /// Returns the backoff before jitter, in nanoseconds. `attempts` is 0 for the first retry.
   long pauseNanos(int attempts) {
     long doubled = backoffMin.toNanos() << Math.min(attempts, 20);
     return Math.min(doubled <= 0 ? Long.MAX_VALUE : doubled, backoffMax.toNanos());

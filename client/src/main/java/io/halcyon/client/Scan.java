@@ -3,13 +3,13 @@ package io.halcyon.client;
 import io.halcyon.core.key.StoredKey;
 import org.jspecify.annotations.Nullable;
 
-/// Which pairs to read, in key order (unsigned bytes), all in one snapshot. Immutable; the `with`
-/// style methods return changed copies.
+/// A range scan, which reads entries in key order (unsigned bytes) from one snapshot. Immutable:
+/// the methods that change a setting return a copy.
 ///
-/// @param start inclusive; empty: from the first key
-/// @param end exclusive; null: to the last key
-/// @param limit most pairs in all
-/// @param pageSize most pairs fetched at a time
+/// @param start inclusive; empty for no lower bound
+/// @param end exclusive; null or empty for no upper bound
+/// @param limit the maximum total number of entries
+/// @param pageSize the maximum number of entries per request
 public record Scan(
     byte[] start,
     byte @Nullable [] end,
@@ -18,7 +18,7 @@ public record Scan(
     int pageSize,
     boolean isKeysOnly,
     ReadOptions options) {
-  /// Most pairs of a page that a router gives.
+  /// The maximum number of entries that a router returns in one page.
   public static final int PAGE_SIZE_MAX = 10_000;
 
   private static final int PAGE_SIZE_DEFAULT = 1_000;
@@ -33,7 +33,7 @@ public record Scan(
     }
   }
 
-  /// Every pair.
+  /// Returns a scan of all keys.
   public static Scan all() {
     return range(new byte[0], null);
   }
@@ -47,7 +47,7 @@ public record Scan(
     return range(Text.utf8(start), Text.utf8(end));
   }
 
-  /// Every pair whose key starts with `prefix`.
+  /// Returns a scan of the keys that start with `prefix`.
   public static Scan prefix(byte[] prefix) {
     return range(prefix, StoredKey.prefixEnd(prefix));
   }
@@ -56,7 +56,7 @@ public record Scan(
     return prefix(Text.utf8(prefix));
   }
 
-  /// From the last key to the first.
+  /// Returns a copy that scans in descending key order.
   public Scan reverse() {
     return new Scan(start, end, true, limit, pageSize, isKeysOnly, options);
   }
@@ -69,7 +69,7 @@ public record Scan(
     return new Scan(start, end, isReverse, limit, pairs, isKeysOnly, options);
   }
 
-  /// Leaves the values out.
+  /// Returns a copy that omits the values.
   public Scan keysOnly() {
     return new Scan(start, end, isReverse, limit, pageSize, true, options);
   }

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The pairs of a scan, fetched page by page while they are consumed, one page ahead. All pages are
-/// of one snapshot, that of the first.
+/// The entries of a scan. An iterator fetches them page by page, and prefetches one page. All its
+/// pages use the snapshot of the first.
 ///
-/// Each iterator is a scan of its own, in a snapshot of its own unless the scan names one. Nothing
-/// is held at the server, so an iterator may be abandoned at any point. Its methods block and throw
-/// `HalcyonException`; an iterator is for one thread.
+/// Each iterator runs a separate scan, in a new snapshot unless the scan specifies one. The server
+/// keeps no cursor, so the caller may abandon an iterator at any point. An iterator's methods block
+/// and may throw `HalcyonException`. Iterators are not thread-safe.
 public final class ScanResult implements Iterable<Entry> {
   private final AsyncClient client;
   private final Scan scan;
@@ -30,7 +30,7 @@ public final class ScanResult implements Iterable<Entry> {
     return new PagedIterator();
   }
 
-  /// Returns the pairs as a sequential stream.
+  /// Returns the entries as a sequential stream.
   public Stream<Entry> stream() {
     return StreamSupport.stream(
         Spliterators.spliteratorUnknownSize(
@@ -38,7 +38,7 @@ public final class ScanResult implements Iterable<Entry> {
         false);
   }
 
-  /// Fetches everything.
+  /// Fetches all entries into memory.
   public List<Entry> toList() {
     return stream().toList();
   }

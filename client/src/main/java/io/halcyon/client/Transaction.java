@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// An explicit transaction, without retries of its own: prefer {@link HalcyonClient#transact}.
+/// An explicit transaction, which the client does not retry. Prefer {@link HalcyonClient#transact},
+/// which does.
 ///
 /// ```java
 /// try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
@@ -21,12 +22,12 @@ import java.util.concurrent.CompletableFuture;
 /// }
 /// ```
 ///
-/// Closing it without a commit rolls it back, and so does an interruption of the thread while it
-/// waits for a statement. One thread at a time.
+/// Closing the transaction without a commit rolls it back. So does interrupting the thread while it
+/// waits for a statement. Only one thread at a time may use a transaction.
 public final class Transaction implements TransactionContext, AutoCloseable {
   private static final byte[] NO_ANSWER = {};
 
-  /// Writes that are not answered are waited for beyond this number.
+  /// The maximum number of pipelined writes. Beyond it, a write waits for earlier responses.
   private static final int UNANSWERED_MAX = 256;
 
   private final AsyncClient client;
@@ -39,7 +40,7 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     this(client, async, CompletableFuture.completedFuture(null));
   }
 
-  /// @param begun the answer to the begin
+  /// @param begun the response to the begin request
   Transaction(AsyncClient client, AsyncTransaction async, CompletableFuture<Void> begun) {
     this.client = client;
     this.async = async;
@@ -51,7 +52,7 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     return async;
   }
 
-  /// Returns the name under which the outcome is remembered.
+  /// Returns the request ID under which the cluster records the transaction's outcome.
   public RequestId request() {
     return async.request();
   }
@@ -116,8 +117,8 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     await(async.release(name));
   }
 
-  /// Goes on without the answer to a write: the router only buffers it. A failure is thrown by a
-  /// later statement, at the latest by the commit, which then has no effect.
+  /// Pipelines a write without waiting for its response, because the router only buffers it. If the
+  /// write fails, a later statement or the commit throws the failure, and nothing commits.
   private void ahead(CompletableFuture<Void> write) {
     unanswered.add(write);
     while (!unanswered.isEmpty()
@@ -128,7 +129,8 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     }
   }
 
-  /// Waits for an answer. All earlier ones have come by then; the first failure is why.
+  /// Waits for a statement's response. Responses arrive in order, so this throws the earliest
+  /// failure, which is the root cause.
   private <T> T await(CompletableFuture<T> statement) {
     try {
       T answer = answer(statement);
@@ -143,8 +145,8 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     }
   }
 
-  /// Waits for what is not a commit. An interruption ends the transaction: nobody would hear what
-  /// became of the statement.
+  /// Waits for a statement other than a commit. An interrupt aborts the transaction, because the
+  /// caller would never learn the statement's outcome.
   private <T> T answer(CompletableFuture<T> statement) {
     try {
       return client.awaitRead(statement);
@@ -161,11 +163,12 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     }
   }
 
-  /// Commits.
+  /// Commits the transaction.
   ///
-  /// @return when it took effect
-  /// @throws HalcyonException `MustRestart` and other failures: nothing took effect; `Ambiguous`:
-  ///   it may have, and {@link #tryCommit} tells what to ask for
+  /// @return the commit timestamp
+  /// @throws HalcyonException with `Ambiguous` if the transaction may have committed; {@link
+  ///   #tryCommit} returns what is needed to look up the outcome. After `MustRestart` or any other
+  ///   failure, nothing was applied
   public HlcTimestamp commit() {
     CommitOutcome outcome = tryCommit();
     if (outcome instanceof CommitOutcome.Committed committed) {
@@ -180,23 +183,23 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     throw new HalcyonException(new Failure.Ambiguous(((CommitOutcome.Ambiguous) outcome).detail()));
   }
 
-  /// Commits, and returns whatever comes of it.
+  /// Commits the transaction, and returns the outcome as a value.
   public CommitOutcome tryCommit() {
     return tryCommit(NO_ANSWER);
   }
 
-  /// @param answer remembered with the commit
+  /// @param answer the bytes to store with the commit
   CommitOutcome tryCommit(byte[] answer) {
     CompletableFuture<CommitOutcome> told = async.commit(answer);
     CommitOutcome outcome;
     try {
       outcome = client.await(told.copy());
     } catch (HalcyonException interrupted) {
-      // With its session broken it is answered at once, and with what is known.
+      // Closing the session completes the commit's future at once, with the outcome known so far.
       async.abandon();
       outcome = told.join();
     }
-    unanswered.clear(); // a write that failed has had the commit refused
+    unanswered.clear(); // a failed write has already made the commit fail
     if (outcome instanceof CommitOutcome.Failed && begun.isCompletedExceptionally()) {
       client.await(begun);
     }
@@ -207,20 +210,20 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     return outcome;
   }
 
-  /// After `MustRestart`: begins a new attempt with the locks of the last; say the statements
-  /// again.
+  /// Starts a new attempt after `MustRestart`, keeping the locks of the previous attempt. The
+  /// caller must then execute the statements again.
   public void restart() {
     unanswered.clear();
     answer(async.restart());
   }
 
-  /// Ends it without effect.
+  /// Rolls the transaction back.
   public void rollback() {
     over = true;
     answer(async.rollback());
   }
 
-  /// Rolls back what was not committed, without waiting for it.
+  /// Rolls the transaction back unless it has already ended. Does not wait for the rollback.
   @Override
   public void close() {
     if (!over) {

@@ -5,18 +5,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What can be said in a transaction. Reads see its own writes.
+/// The statements of a key-value transaction. Reads see the transaction's own writes.
 ///
-/// Each method may throw {@link HalcyonException}. `LockNotAvailable` and `Invalid` concern the one
-/// statement, and the transaction goes on. After `MustRestart` nothing but a restart or a rollback
-/// is possible, and after any other failure it is over without effect. Inside {@link
-/// HalcyonClient#transact} let failures pass: they are what is retried.
+/// Every method may throw {@link HalcyonException}. `LockNotAvailable` and `Invalid` fail only the
+/// statement, and the transaction stays open. After `MustRestart`, the caller can only restart or
+/// roll back. Any other failure aborts the transaction. Inside {@link HalcyonClient#transact}, let
+/// failures propagate so that the client can retry.
 ///
-/// One thread at a time.
+/// Puts and deletes are pipelined, so a later statement or the commit may throw their failure. Only
+/// one thread at a time may use a transaction.
 public interface TransactionContext {
-  /// Returns the same transaction with futures, for statements that need not wait for one another:
-  /// they are evaluated in the order said, before anything said after them. What fails is told by
-  /// its future only, so look at each before relying on the commit.
+  /// Returns the asynchronous view of this transaction, for pipelining statements. The router
+  /// executes the statements of both views in call order. An asynchronous statement reports its
+  /// failure only through its future, so check each future before relying on the commit.
   AsyncTransaction async();
 
   Optional<Entry> get(byte[] key);
@@ -25,12 +26,13 @@ public interface TransactionContext {
     return get(Text.utf8(key));
   }
 
-  /// Reads several keys; the results are in their order.
+  /// Reads several keys. The results are in the order of the keys.
   List<Optional<Entry>> getAll(List<byte[]> keys);
 
   /// Reads a range into memory, up to the scan's limit.
   ///
-  /// @throws HalcyonException with `Invalid` if the scan names a snapshot of its own or only keys
+  /// @throws HalcyonException with `Invalid` if the scan is keys-only or has non-default read
+  ///   options
   List<Entry> scan(Scan scan);
 
   /// Locks keys and reads their newest versions.
@@ -51,7 +53,9 @@ public interface TransactionContext {
     put(Text.utf8(key), Text.utf8(value));
   }
 
-  /// @param ttl time to live, counted from the commit; zero: for ever
+  /// Writes a key that expires.
+  ///
+  /// @param ttl the time to live, counted from the commit; zero means that the key never expires
   void put(byte[] key, byte[] value, Duration ttl);
 
   void delete(byte[] key);
@@ -60,16 +64,19 @@ public interface TransactionContext {
     delete(Text.utf8(key));
   }
 
-  /// Lets the transaction commit only while a lock is held under a token. Serializable only.
+  /// Makes the commit conditional on the lock still being held with the fence's token. Requires
+  /// serializable isolation.
   ///
-  /// @throws HalcyonException with `WrongValue` if the token is stale; the transaction is over
+  /// @throws HalcyonException with `WrongValue` if the token is stale, which aborts the transaction
   default void fence(Fence fence) {
     async().fence(fence).join();
   }
 
-  /// Attaches a key that the transaction has put to a lease. Serializable only.
+  /// Attaches a key to a lease. The transaction must have put the key. Requires serializable
+  /// isolation.
   ///
-  /// @throws HalcyonException with `WrongValue` if the lease has ended; the transaction is over
+  /// @throws HalcyonException with `WrongValue` if the lease has ended, which aborts the
+  ///   transaction
   default void attach(byte[] key, long lease) {
     async().attach(key, lease).join();
   }
@@ -78,12 +85,12 @@ public interface TransactionContext {
     attach(Text.utf8(key), lease);
   }
 
-  /// Marks a point to return to.
+  /// Creates a savepoint.
   void savepoint(String name);
 
-  /// Undoes the writes since the savepoint, which stays; locks stay, too.
+  /// Undoes the writes made since the savepoint. Keeps the savepoint and all locks.
   void rollbackTo(String name);
 
-  /// Forgets the savepoint and those after it, keeps the writes.
+  /// Releases the savepoint and all later ones. Keeps the writes.
   void release(String name);
 }

@@ -3,18 +3,21 @@ package io.halcyon.client;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How a transaction behaves. Immutable; the `with` style methods return changed copies.
+/// The options of a key-value transaction. Immutable: the methods that change an option return a
+/// copy.
 ///
-/// @param readOnly null for a transaction that may write; else what it reads: {@link
-///   ReadOptions#LINEARIZABLE} one snapshot of now, or one of the past
-/// @param anchor the key at whose shard the transaction is decided; null: the first key locked or,
-///   if none is, the first written
-/// @param lockTimeout longest wait for a lock; zero: as long as the transaction may live
-/// @param idleTimeout longest silence while it holds locks; zero: the server's
-/// @param lifetime longest life; zero: the server's
+/// @param readOnly null for a read-write transaction. Otherwise the snapshot of a read-only
+///   transaction: {@link ReadOptions#LINEARIZABLE} for the current one, or other options for a past
+///   one
+/// @param anchor the key whose shard holds the transaction record. If null, the anchor is the first
+///   key locked, or the first key written if none is locked
+/// @param lockTimeout the maximum wait for a lock; zero waits until the transaction's lifetime ends
+/// @param idleTimeout the maximum idle time while the transaction holds locks; zero selects the
+///   server's limit
+/// @param lifetime the maximum duration of the transaction; zero selects the server's limit
 /// @param label shown to operators; at most 128 characters
-/// @param attemptsMax most attempts of {@link HalcyonClient#transact}, which also ends at the
-///   client's timeout
+/// @param attemptsMax the maximum number of attempts of {@link HalcyonClient#transact}, which also
+///   stops at the client's timeout
 public record TransactionOptions(
     Isolation isolation,
     @Nullable ReadOptions readOnly,
@@ -26,18 +29,19 @@ public record TransactionOptions(
     int attemptsMax) {
   private static final int LABEL_MAX = 128;
 
-  /// Serializable, may write, up to 100 tries.
+  /// A serializable read-write transaction with up to 100 attempts.
   public static final TransactionOptions DEFAULT =
       new TransactionOptions(
           Isolation.SERIALIZABLE, null, null, Duration.ZERO, Duration.ZERO, Duration.ZERO, "", 100);
 
-  /// How much of other transactions a transaction may see.
+  /// The isolation level of a transaction.
   public enum Isolation {
-    /// As if alone, at one moment between begin and commit.
+    /// The transaction appears to run alone, at one instant between its begin and its commit.
     SERIALIZABLE,
-    /// One snapshot for all reads; of two that write the same key the first to commit wins.
+    /// All reads use one snapshot. If two concurrent transactions write the same key, the first to
+    /// commit wins.
     SNAPSHOT,
-    /// A snapshot of its own for each statement.
+    /// Each statement reads a new snapshot.
     READ_COMMITTED
   }
 

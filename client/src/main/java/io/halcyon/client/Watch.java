@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes as they happen, in timestamp order, without gap or duplicate.
+/// A watch on a key or a prefix. It delivers changes in timestamp order, without gaps or
+/// duplicates.
 ///
-/// When its stream breaks or falls silent, it goes on by itself, on another router if need be, from
-/// the last resolved timestamp: what had been delivered beyond that is skipped. It keeps trying for
-/// as long as it takes, and fails only for what no retry can mend, above all when the point to
-/// resume from has been collected meanwhile (`OutOfRange`).
+/// If its stream breaks or times out, the watch resumes from the last resolved timestamp, on
+/// another router if necessary. It skips changes that it has already delivered. The watch retries
+/// indefinitely and fails only on a non-retryable error. The main one is `OutOfRange`: the history
+/// after the resolved timestamp has been garbage collected.
 ///
-/// {@link #next} and {@link #poll} are for one thread; {@link #close} for any.
+/// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
+/// waits closes the watch. Any thread may call {@link #close}.
 public final class Watch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Watch.class);
   private static final Duration FOREVER = Duration.ofDays(365);
@@ -64,24 +66,25 @@ public final class Watch implements AutoCloseable {
     stream.open();
   }
 
-  /// Returns the timestamp up to which everything has been delivered: another watch can go on from
-  /// here. Zero until the first batch of a watch "from now on".
+  /// Returns the resolved timestamp: all changes at or below it have been delivered. A new watch
+  /// can resume from it. For a watch that starts at the current time, it is zero until the first
+  /// batch.
   public HlcTimestamp resolved() {
     return new HlcTimestamp(resolved);
   }
 
   /// Waits for the next batch.
   ///
-  /// @return empty when the watch has been closed
-  /// @throws HalcyonException if the watch cannot go on
+  /// @return empty if the watch is closed
+  /// @throws HalcyonException if the watch cannot continue
   public Optional<WatchBatch> next() {
     return poll(FOREVER);
   }
 
-  /// Waits for the next batch, but not longer than `patience`.
+  /// Waits up to `patience` for the next batch.
   ///
-  /// @return empty when none came in time, or the watch has been closed
-  /// @throws HalcyonException if the watch cannot go on
+  /// @return empty if the wait timed out or the watch is closed
+  /// @throws HalcyonException if the watch cannot continue
   public Optional<WatchBatch> poll(Duration patience) {
     long until = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
     while (true) {
@@ -97,7 +100,8 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /// Returns the news in a message; null when it tells only what had been delivered before.
+  /// Returns the undelivered part of a message; null if it has no new event and does not advance
+  /// the resolved timestamp.
   private @Nullable WatchBatch received(WatchResponse response) {
     List<WatchEvent> fresh = new ArrayList<>(response.getEventsCount());
     long newest = delivered;
@@ -127,19 +131,20 @@ public final class Watch implements AutoCloseable {
     };
   }
 
-  /// Returns whether it has ended: it or its client was closed, or it has failed.
+  /// Returns whether the watch has failed, or it or its client was closed.
   public boolean isClosed() {
     return stream.isClosed();
   }
 
-  /// Ends the watch; a waiting {@link #next} returns empty. Any thread, any number of times.
+  /// Closes the watch. A blocked {@link #next} returns empty. Idempotent and thread-safe.
   @Override
   public void close() {
     closedByOwner = true;
     stream.close();
   }
 
-  /// Feeds a listener until the watch ends, and tells it why unless {@link #close} ended it.
+  /// Delivers batches to a listener until the watch ends. Then reports the failure, unless {@link
+  /// #close} ended the watch.
   void run(WatchListener listener) {
     Failure failure;
     try {
@@ -160,7 +165,7 @@ public final class Watch implements AutoCloseable {
       try {
         listener.changed(batch.get());
       } catch (RuntimeException | Error e) {
-        // Most listeners are lambdas, whose `failed` does nothing.
+        // Log the error, because most listeners are lambdas whose `failed` does nothing.
         log.atWarn().setCause(e).log("a watch ended because its listener threw");
         return e instanceof HalcyonException known
             ? known.failure()

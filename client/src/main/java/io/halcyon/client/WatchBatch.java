@@ -3,11 +3,12 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 
-/// Changes that arrived together.
+/// A batch of changes from a watch.
 ///
-/// @param events in timestamp order; those of one timestamp are never split. Empty when only
-///   progress is reported
-/// @param resolved everything at or below it has been delivered: another watch can go on from here
+/// @param events the changes in timestamp order; empty in a progress notification. Changes with the
+///   same timestamp are always in the same batch
+/// @param resolved the resolved timestamp: all changes at or below it have been delivered. A new
+///   watch can resume from it
 public record WatchBatch(List<WatchEvent> events, HlcTimestamp resolved) {
   public WatchBatch {
     events = List.copyOf(events);

@@ -2,12 +2,13 @@ package io.halcyon.client;
 
 import io.halcyon.core.failure.Failure;
 
-/// Told what a watch sees, on a thread of its own: it may block, and then the watch waits.
+/// Receives the changes of a watch on a dedicated thread. A listener may block, which applies
+/// backpressure to the watch.
 @FunctionalInterface
 public interface WatchListener {
   void changed(WatchBatch batch);
 
-  /// The watch has ended: the point to resume from was collected, the request is wrong, [#changed]
-  /// has thrown, or the client was closed. Called at most once, and not for [Watch#close].
+  /// Called when the watch fails: its history was garbage collected, the request is invalid,
+  /// [#changed] threw, or the client was closed. Called at most once, and not after [Watch#close].
   default void failed(Failure failure) {}
 }

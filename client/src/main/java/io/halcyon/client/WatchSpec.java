@@ -3,11 +3,12 @@ package io.halcyon.client;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.time.Duration;
 
-/// What to watch, and from when. Immutable.
+/// The keys of a watch, and its starting point. Immutable.
 ///
-/// @param key a key, or a prefix (empty: everything)
-/// @param after only changes with a greater timestamp; {@link HlcTimestamp#ZERO}: from now on
-/// @param progress how often a batch comes although nothing changed
+/// @param key a key or a prefix; an empty prefix matches all keys
+/// @param after the watch delivers only changes with a greater timestamp; {@link HlcTimestamp#ZERO}
+///   starts at the current time
+/// @param progress the interval between batches while nothing changes; 10 ms to 10 minutes
 public record WatchSpec(byte[] key, boolean isPrefix, HlcTimestamp after, Duration progress) {
   private static final Duration PROGRESS_DEFAULT = Duration.ofSeconds(1);
 

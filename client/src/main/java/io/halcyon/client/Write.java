@@ -5,7 +5,9 @@ import java.time.Duration;
 /// One write of a batch or of a conditional operation.
 public sealed interface Write extends Action {
 
-  /// @param ttl zero: never expires
+  /// Writes a key.
+  ///
+  /// @param ttl the time to live; zero means that the key never expires
   record Put(byte[] key, byte[] value, Duration ttl) implements Write {}
 
   record Delete(byte[] key) implements Write {}

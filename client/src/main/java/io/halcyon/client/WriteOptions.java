@@ -2,11 +2,12 @@ package io.halcyon.client;
 
 import java.util.Optional;
 
-/// What a write is tied to, and what it returns. Immutable.
+/// The lease, fence and return value of a write. Immutable.
 ///
-/// @param lease that the keys which are put are attached to; 0 for none
-/// @param fence unless it is the holder's, the write fails with `WrongValue` and has no effect
-/// @param returnsPrevious whether a put or a deletion returns what it has replaced
+/// @param lease the ID of the lease to attach the written keys to; 0 for none
+/// @param fence if present and not the current holder's fence, the write fails with `WrongValue`
+///   and has no effect
+/// @param returnsPrevious whether a put or a delete returns the previous entries
 public record WriteOptions(long lease, Optional<Fence> fence, boolean returnsPrevious) {
   public static final WriteOptions DEFAULT = new WriteOptions(0, Optional.empty(), false);
 

@@ -1,10 +1,12 @@
-/// The Java client: synchronous, asynchronous and streaming access to a Halcyon cluster through any
-/// number of routers.
+/// The Java client: synchronous, asynchronous and streaming access to a Halcyon cluster through one
+/// or more routers.
 ///
-/// It retries within each call's deadline, writes always under the same request id, so that they
-/// take effect at most once. Must not know of shards or nodes: routing is the routers' business.
-/// Start reading at {@link io.halcyon.client.HalcyonClient}; a call's way is {@link
-/// io.halcyon.client.AsyncClient}, `Calls` (its bytes), `OperationRun` (its attempts).
+/// The client retries each call within its deadline. All attempts of a write share one request ID,
+/// so the write is applied at most once. Routers do all routing; this package must not depend on
+/// shards or nodes.
+///
+/// Start with {@link io.halcyon.client.HalcyonClient}. A key-value call passes through {@link
+/// io.halcyon.client.AsyncClient}, `Calls` (encoding) and `OperationRun` (retries).
 @NullMarked
 package io.halcyon.client;
 
