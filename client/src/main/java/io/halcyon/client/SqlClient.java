@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// SQL: PostgreSQL's dialect, on sessions of the same client.
+/// Runs SQL in PostgreSQL's dialect, over the client's connections.
 ///
 /// ```java
 /// SqlClient sql = client.sql();
@@ -22,17 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// });
 /// ```
 ///
-/// Statements that fail throw {@link SqlException}; {@link HalcyonException} says that no router
-/// could be reached in time, or that one was lost and may have done what it was told (`Ambiguous`).
-/// What it cannot have done is asked of another.
+/// A failed statement throws {@link SqlException}. {@link HalcyonException} means that no router
+/// was reachable in time, or that the connection broke and the statement may have been applied
+/// (`Ambiguous`). If the statement cannot have been applied, the client retries it on another
+/// router.
 ///
-/// Each call borrows a pooled session, which is reset afterwards: a role, settings, temporary
-/// tables, advisory locks and other session state last only for that call. A transaction cannot
-/// span calls either; use [#transact] or [#open].
+/// Each call borrows a pooled session, which is reset afterwards. The role, settings, temporary
+/// tables, advisory locks and other session state therefore last only for that call. A transaction
+/// cannot span calls either; use [#transact] or [#open].
 ///
-/// A timeout that was set on the client is the deadline of each call. The statement is then
-/// canceled, and the call fails with `DeadlineExceeded`, or with `Ambiguous` if it may have
-/// written. The default timeout bounds only connecting and retrying.
+/// A timeout that was set explicitly on the client is the deadline of each call. At the deadline,
+/// the client cancels the statement. The call then fails with `DeadlineExceeded`, or with
+/// `Ambiguous` if it may have written. The default timeout applies only to connecting and retrying.
 ///
 /// Thread-safe.
 public final class SqlClient {
@@ -45,14 +46,15 @@ public final class SqlClient {
   /// Bounds connecting and retrying.
   private final Duration timeout;
 
-  /// Bounds statements; not started.
+  /// The deadline for statements, which each call starts separately.
   private final SqlDeadline limit;
 
   private final SqlOptions options;
   private final SqlPool pool;
   private final AtomicInteger router;
 
-  /// @param timeoutWasSet whether the application chose the timeout, which then ends statements too
+  /// @param timeoutWasSet whether the application set the timeout, which then also applies to
+  ///   statements
   SqlClient(Session session, Duration timeout, boolean timeoutWasSet) {
     this(
         session,
@@ -72,7 +74,7 @@ public final class SqlClient {
     this.router = new AtomicInteger(session.anyRouter());
   }
 
-  /// Returns SQL whose sessions begin with other options.
+  /// Returns a view that opens its sessions with different options.
   public SqlClient with(SqlOptions newOptions) {
     return new SqlClient(session, timeout, limit, newOptions, pool);
   }
@@ -81,13 +83,13 @@ public final class SqlClient {
     return new SqlClient(session, newTimeout, SqlDeadline.eachWait(newTimeout), options, pool);
   }
 
-  /// Returns SQL whose statements may run for any time, as under the default timeout. The client's
-  /// timeout still bounds connecting and retrying.
+  /// Returns a view whose statements have no client-side deadline, as with the default timeout. The
+  /// client's timeout still applies to connecting and retrying.
   public SqlClient withoutDeadline() {
     return new SqlClient(session, timeout, SqlDeadline.NONE, options, pool);
   }
 
-  /// Opens a session, to be closed by the caller; tries one router after another, within the
+  /// Opens a dedicated session, which the caller must close. Tries the routers in turn, within the
   /// client's timeout.
   public SqlSession open() {
     return open(session.nowNanos() + timeout.toNanos());
@@ -129,25 +131,25 @@ public final class SqlClient {
             || failed.failure() instanceof Failure.DeadlineExceeded;
     int routers = session.sql().routers();
     router.compareAndSet(tried, (tried + 1) % routers);
-    // All routers are asked before the first pause.
+    // Try every router once before the first backoff.
     long pause = attempt + 1 < routers ? 0 : session.jittered(session.retry().pauseNanos(attempt));
     if (!passes || session.nowNanos() + pause - until >= 0 || !session.pause(pause)) {
       throw failed;
     }
   }
 
-  /// Runs a query, and returns all its rows.
+  /// Runs a query and returns all its rows.
   ///
-  /// @throws SqlException also as [#update] does
+  /// @throws SqlException if the query fails, and in the cases listed for [#update]
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
     return selfContained(sql, each -> each.query(sql, parameters));
   }
 
-  /// Runs a text to its end.
+  /// Runs all statements in `sql`.
   ///
-  /// @return how many rows its first statement has changed
-  /// @throws SqlException 25P01 if the text continues or ends a transaction that it did not begin;
-  ///   25001 if it leaves a transaction open, which is rolled back
+  /// @return the row count of the first statement
+  /// @throws SqlException 25P01 if `sql` continues or ends a transaction that it did not begin;
+  ///   25001 if it leaves a transaction open, which is then rolled back
   public long update(String sql, @Nullable Object... parameters) {
     return selfContained(sql, each -> each.update(sql, parameters));
   }
@@ -170,16 +172,21 @@ public final class SqlClient {
         });
   }
 
-  /// Runs a transaction: serializable unless it says otherwise.
+  /// Runs a transaction with automatic retries. It is serializable unless the body or the session's
+  /// settings select another isolation level.
   ///
-  /// The body is run again when the transaction loses to another or its router is lost before the
-  /// commit, with jittered pauses and within the client's timeout; so it must have no effects but
-  /// through its session, and must let `SqlException` pass. An exception rolls back, and is thrown.
-  /// A result that is closed before its end is cancelled, which fails the transaction (57014). A
-  /// body that ends the transaction itself is not run again.
+  /// The client runs the body again after a serialization failure or deadlock, or if the router
+  /// becomes unavailable before the commit. It retries with jittered backoff, within the client's
+  /// timeout. The body must therefore have no side effects outside its session, and must let
+  /// `SqlException` propagate. If the body throws any other exception, the client rolls back and
+  /// rethrows it.
   ///
-  /// @return what the body returned in the attempt that took effect
-  /// @throws HalcyonException `Ambiguous` if the router was lost while it committed
+  /// Closing a result before its end cancels the statement, which fails the transaction (57014). A
+  /// body that ends the transaction itself is not retried.
+  ///
+  /// @return the body's result in the attempt that committed
+  /// @throws HalcyonException with `Ambiguous` if the connection broke during the commit, or if the
+  ///   body failed in a retryable way after it ended the transaction itself
   public <T> T transact(Function<SqlSession, T> body) {
     SqlDeadline deadline = limit.started();
     long until = session.nowNanos() + timeout.toNanos();
@@ -221,9 +228,10 @@ public final class SqlClient {
         cause);
   }
 
-  /// Does work in a pooled session; again in another, if that one has ended and nothing was done.
+  /// Runs `work` in a pooled session. Retries in another session if the first one closed before
+  /// anything was applied.
   ///
-  /// @param until when to stop connecting and retrying
+  /// @param until the deadline for connecting and retrying, in monotonic nanoseconds
   private <T> T pooled(SqlDeadline deadline, long until, Function<SqlSession, T> work) {
     for (int attempt = 0; ; attempt++) {
       SqlSession taken = pool.take(options, deadline);
@@ -245,13 +253,13 @@ public final class SqlClient {
     }
   }
 
-  /// Waits before another attempt; returns false if there is to be none.
+  /// Backs off before a retry. Returns false if the call must not be retried.
   private boolean pause(int attempt, long until) {
     long pause = session.jittered(session.retry().pauseNanos(attempt));
     return session.nowNanos() + pause - until < 0 && session.pause(pause);
   }
 
-  /// Closes the sessions that nobody uses.
+  /// Closes the idle sessions.
   void close() {
     pool.close();
   }

@@ -3,8 +3,11 @@ package io.halcyon.client;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import java.util.Optional;
 
-/// An error of a statement, in PostgreSQL's words. The statement had no effect, and what followed
-/// it in its text was not run.
+/// An error from a SQL statement, with PostgreSQL's error fields. Later statements of the same SQL
+/// string were not run.
+///
+/// The failed statement had no effect, with two exceptions. After SQLSTATE 40003, the outcome of
+/// the commit is unknown. A `CALL` or `DO` keeps what it committed before it failed.
 public final class SqlException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +18,7 @@ public final class SqlException extends RuntimeException {
     this.error = error;
   }
 
-  /// Returns an error that the client has found itself.
+  /// Creates an error that the client detected.
   static SqlException of(String sqlState, String message) {
     return new SqlException(
         SqlErrorDetail.newBuilder().setCode(sqlState).setMessage(message).build());
@@ -26,7 +29,7 @@ public final class SqlException extends RuntimeException {
     return error.getCode();
   }
 
-  /// Returns the message alone.
+  /// Returns the primary message, without the SQLSTATE.
   public String text() {
     return error.getMessage();
   }
@@ -35,17 +38,18 @@ public final class SqlException extends RuntimeException {
     return given(error.getDetail());
   }
 
-  /// Returns what may help.
+  /// Returns the suggestion for fixing the error, if any.
   public Optional<String> hint() {
     return given(error.getHint());
   }
 
-  /// Returns what was being done, for instance `COPY towns, line 7`.
+  /// Returns the context in which the error occurred, for example `COPY towns, line 7`.
   public Optional<String> context() {
     return given(error.getContext());
   }
 
-  /// Returns where in the statement's text the error is: characters counted from 1, or 0.
+  /// Returns the one-based character position of the error in the SQL string, or 0 if there is
+  /// none.
   public int position() {
     return error.getPosition();
   }
@@ -66,7 +70,8 @@ public final class SqlException extends RuntimeException {
     return given(error.getConstraint());
   }
 
-  /// Returns whether the transaction lost to another (class 40): run it again.
+  /// Returns whether this is a serialization failure (40001) or a deadlock (40P01). The caller
+  /// should then retry the whole transaction.
   public boolean isRetryable() {
     return error.getCode().equals("40001") || error.getCode().equals("40P01");
   }

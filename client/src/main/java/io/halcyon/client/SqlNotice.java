@@ -1,6 +1,6 @@
 package io.halcyon.client;
 
-/// Something that a statement tells and that is no error.
+/// A notice or warning from a statement.
 ///
-/// @param severity for instance `NOTICE` or `WARNING`
+/// @param severity for example `NOTICE` or `WARNING`
 public record SqlNotice(String severity, String sqlState, String message) {}

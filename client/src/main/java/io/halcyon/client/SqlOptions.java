@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// How a session of SQL begins.
+/// The startup options of a SQL session.
 ///
-/// @param database its name; empty for the first one
-/// @param settings as of `SET`, for instance `TimeZone`, `search_path`, `application_name`
+/// @param database the database name; empty for the cluster's initial database
+/// @param settings session settings as for `SET`, for example `TimeZone`, `search_path` or
+///   `application_name`
 public record SqlOptions(String user, String database, Map<String, String> settings) {
   public static final SqlOptions DEFAULT = new SqlOptions("halcyon", "", Map.of());
 
@@ -20,14 +21,14 @@ public record SqlOptions(String user, String database, Map<String, String> setti
     return new SqlOptions(user, other, settings);
   }
 
-  /// Returns the same options with a setting more.
+  /// Returns a copy with one setting added or replaced.
   public SqlOptions with(String setting, String value) {
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(setting, value);
     return new SqlOptions(user, database, more);
   }
 
-  /// Returns the same options with a limit of time for each statement (57014 beyond it).
+  /// Returns a copy with `statement_timeout` set. A statement that exceeds it fails with 57014.
   public SqlOptions withStatementTimeout(Duration timeout) {
     return with("statement_timeout", Long.toString(timeout.toMillis()));
   }

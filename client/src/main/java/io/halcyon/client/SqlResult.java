@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// What a text of SQL returns, statement by statement: rows, which are fetched while they are
-/// iterated over, and then a command tag.
+/// The results of a SQL string, one statement at a time. Each statement returns its rows, which are
+/// streamed during iteration, and then a command tag.
 ///
 /// ```java
 /// try (SqlResult result = session.execute("SELECT name FROM users WHERE id < $1", 100)) {
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Every method may throw {@link SqlException} if the statement fails, and {@link HalcyonException}
-/// if the session breaks. Owned by the session's thread; closing it early cancels what is under
-/// way.
+/// if the session breaks. Only the session's thread may use a result. Closing it early cancels the
+/// running statement.
 public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
   private final SqlAnswer answer;
   private @Nullable List<SqlColumn> columns;
@@ -34,13 +34,13 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     this.answer = answer;
   }
 
-  /// Returns whether the statement returns rows, perhaps without columns.
+  /// Returns whether the current statement returns a result set, which may have no columns.
   public boolean returnsRows() {
     start();
     return columns != null;
   }
 
-  /// Returns the columns of the statement's rows; none if it returns no rows.
+  /// Returns the columns of the current statement; empty if it returns no result set.
   public List<SqlColumn> columns() {
     start();
     return columns == null ? List.of() : columns;
@@ -55,8 +55,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     return taken == batch.getCount() ? null : new SqlRow(columns(), batch, taken++);
   }
 
-  /// Returns the statement's command tag, for instance `INSERT 0 3`. Rows not taken yet are
-  /// skipped.
+  /// Returns the current statement's command tag, for example `INSERT 0 3`. Discards unread rows.
   public String tag() {
     while (tag == null) {
       step();
@@ -64,16 +63,17 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     return tag;
   }
 
-  /// Returns how many rows the statement has returned or changed; 0 for one that does neither.
+  /// Returns the number of rows that the current statement returned or changed; 0 if its command
+  /// tag has no count. Discards unread rows.
   public long rowCount() {
     String said = tag();
     String last = said.substring(said.lastIndexOf(' ') + 1);
     return !last.isEmpty() && last.chars().allMatch(Character::isDigit) ? Long.parseLong(last) : 0;
   }
 
-  /// Goes on to the next statement of the text.
+  /// Advances to the next statement. Discards unread rows.
   ///
-  /// @return false if there is none: then the text has been run to its end
+  /// @return false if all statements have completed
   public boolean nextStatement() {
     String ignored = tag();
     SqlResponse response = answer.next();
@@ -88,7 +88,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     return true;
   }
 
-  /// Returns the rows that are left of the statement.
+  /// Returns an iterator over the remaining rows of the current statement.
   @Override
   public Iterator<SqlRow> iterator() {
     return new Iterator<>() {
@@ -111,7 +111,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     };
   }
 
-  /// Returns the rows that are left of the statement, all at once.
+  /// Reads the remaining rows of the current statement into a list.
   public List<SqlRow> toList() {
     List<SqlRow> rows = new ArrayList<>();
     forEach(rows::add);
@@ -127,7 +127,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
   private void step() {
     SqlResponse response = answer.next();
     if (response == null) {
-      tag = ""; // an empty text
+      tag = ""; // an empty SQL string
     } else {
       take(response);
     }
@@ -152,14 +152,15 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     }
   }
 
-  /// Runs what is left of the text, and passes over what it returns.
+  /// Waits for the remaining statements, and discards their results.
   void finish() {
     while (nextStatement()) {
       batch = SqlRows.getDefaultInstance();
     }
   }
 
-  /// Cancels what is still under way. What has been done by statements before is not undone.
+  /// Cancels the statement that is still running, if any. Statements that have already committed
+  /// are not undone.
   @Override
   public void close() {
     answer.abandon();

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// One row of a result. Columns are named by their position, counted from 0, or by their name (the
-/// first of that name; upper and lower case are told apart).
+/// One row of a result. A column is identified by its zero-based index or by its name. Names are
+/// case-sensitive, and a duplicate name refers to the first such column.
 ///
-/// Getters of numbers, truth values and times fail with `IllegalStateException` where the value is
-/// NULL or is of no such kind; {@link #get} and {@link #getString} return null for NULL. Immutable.
+/// {@link #get} and {@link #getString} return null for NULL. The typed getters throw
+/// `IllegalStateException` if the value is NULL or cannot be converted. Immutable.
 public final class SqlRow {
   private static final DateTimeFormatter LOCAL =
       new DateTimeFormatterBuilder()

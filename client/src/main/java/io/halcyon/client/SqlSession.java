@@ -28,24 +28,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A session of SQL on one router: statements one after another, in transactions as they say
-/// (`BEGIN`, `COMMIT`, ...); settings and cursors live as long as it does.
+/// A SQL session on one router. It runs one statement at a time, and the caller controls
+/// transactions with `BEGIN`, `COMMIT` and so on. Settings and cursors belong to the session.
 ///
-/// A statement that fails throws {@link SqlException}; when the router is lost, {@link
-/// HalcyonException}, and the session is over. A session is for one thread at a time; {@link
-/// #cancel} and {@link #close} are for any.
+/// A failed statement throws {@link SqlException}. If the connection to the router breaks, the call
+/// throws {@link HalcyonException} and the session is closed. Only one thread at a time may use a
+/// session, but any thread may call {@link #cancel} and {@link #close}.
 ///
-/// A timeout that was set on the client is the deadline of each call, as [SqlClient] describes. For
-/// a [SqlResult] it bounds each wait for more rows.
+/// A timeout that was set explicitly on the client is the deadline of each call, as [SqlClient]
+/// describes. For a [SqlResult], it applies to each wait for more rows.
 public final class SqlSession implements AutoCloseable {
   private static final int COPY_BYTES = 64 << 10;
 
-  /// How the session's transaction stands.
+  /// The transaction status of a session.
   public enum Transaction {
-    /// None: each text is one by itself.
+    /// No transaction is open. Each SQL string runs in autocommit mode.
     NONE,
     OPEN,
-    /// A statement has failed: it is to be rolled back, to a savepoint at least.
+    /// A statement has failed. The caller must roll back the transaction, or roll back to a
+    /// savepoint.
     FAILED
   }
 
@@ -64,7 +65,7 @@ public final class SqlSession implements AutoCloseable {
   /// Whether the session is known to be in the state in which it was opened.
   private boolean clean;
 
-  /// Why the transaction has failed; null unless it has.
+  /// The error that failed the transaction; null unless the status is `FAILED`.
   private @Nullable SqlErrorDetail failure;
 
   SqlSession(SqlStream stream, SqlOptions options, Supplier<String> traceparent) {
@@ -73,23 +74,23 @@ public final class SqlSession implements AutoCloseable {
     this.options = options;
   }
 
-  /// Returns whether its connection takes no new sessions.
+  /// Returns whether the session's connection no longer accepts new sessions.
   boolean hasAged() {
     return stream.hasAged();
   }
 
-  /// Sets the deadline of the calls from here on.
+  /// Sets the deadline of subsequent calls.
   void deadline(SqlDeadline ofCalls) {
     deadline = ofCalls;
   }
 
-  /// Has the router reset the session after the next text, which saves a request for that.
+  /// Asks the router to reset the session after the next request, which saves a round trip.
   void resetAfterNext() {
     resetAfterNext = true;
   }
 
   /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
-  /// Routers before 0.3.0 confirm none, and do not tell whether a text has changed the session's
+  /// Routers before 0.3.0 neither confirm resets nor report whether a request changed the session's
   /// state.
   void beginReset() {
     notices = ignored -> {};
@@ -120,7 +121,7 @@ public final class SqlSession implements AutoCloseable {
     return options;
   }
 
-  /// Opens the session; to be called once.
+  /// Opens the session. Must be called exactly once.
   void open() {
     options
         .settings()
@@ -142,17 +143,21 @@ public final class SqlSession implements AutoCloseable {
     clean = true;
   }
 
-  /// Runs a text. Without parameters it may have several statements (see {@link
-  /// SqlResult#nextStatement}), which are one transaction unless they say otherwise. A result that
-  /// is still open is closed.
+  /// Runs a SQL string, after closing the previous result if it is still open. Without parameters,
+  /// the string may contain several statements (see {@link SqlResult#nextStatement}). They run in
+  /// one implicit transaction unless they include transaction control statements.
   ///
-  /// @param parameters `$1` first: null, numbers, `Boolean`, `String` (of the type that is wanted
-  ///   where it stands), `byte[]`, `UUID`, the types of `java.time`, and lists for arrays
+  /// @param parameters the values of `$1`, `$2` and so on: null, `Short`, `Integer`, `Long`,
+  ///   `Float`, `Double`, `BigInteger`, `BigDecimal`, `Boolean`, `String` or `Character` (whose SQL
+  ///   type is inferred from the context), `byte[]`, `UUID`, `LocalDate`, `LocalTime`,
+  ///   `LocalDateTime`, `OffsetDateTime`, `ZonedDateTime`, `Instant`, `Duration`, or a collection
+  ///   for an array
+  /// @throws IllegalArgumentException if a parameter has any other type
   public SqlResult execute(String sql, @Nullable Object... parameters) {
     return run(sql, false, deadline, parameters);
   }
 
-  /// Runs a text; all values come as PostgreSQL writes them.
+  /// Like {@link #execute}, but returns all values in PostgreSQL's text format.
   public SqlResult executeAsText(String sql, @Nullable Object... parameters) {
     return run(sql, true, deadline, parameters);
   }
@@ -166,7 +171,7 @@ public final class SqlSession implements AutoCloseable {
     }
     abandonAnswer();
     boolean mayChange = mayChange(sql);
-    // Only the router knows what the functions of a query do.
+    // Only the router knows whether a function in the query writes.
     execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);
     return new SqlResult(ask(request, mayChange, within));
   }
@@ -180,9 +185,9 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Runs a text to its end.
+  /// Runs all statements in `sql`.
   ///
-  /// @return how many rows its first statement has changed
+  /// @return the row count of the first statement
   public long update(String sql, @Nullable Object... parameters) {
     try (SqlResult result = run(sql, false, deadline.started(), parameters)) {
       long count = result.rowCount();
@@ -191,7 +196,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Returns what a statement takes and returns, without running it.
+  /// Returns a statement's parameter types and result columns, without running it.
   public SqlStatementInfo describe(String sql) {
     SqlAnswer answer =
         ask(
@@ -208,9 +213,10 @@ public final class SqlSession implements AutoCloseable {
 
   /// Runs a `COPY ... FROM STDIN`.
   ///
-  /// @param data in the format that the statement names; not closed
-  /// @return how many rows were copied
-  /// @throws IOException if the data cannot be read: then nothing was copied
+  /// @param data the input, in the format that the statement specifies; this method does not close
+  ///   it
+  /// @return the number of rows copied
+  /// @throws IOException if reading `data` fails, in which case no rows are copied
   public long copyIn(String sql, InputStream data) throws IOException {
     SqlAnswer answer = ask(request(sql), true, deadline.started());
     String tag = "";
@@ -229,7 +235,7 @@ public final class SqlSession implements AutoCloseable {
     boolean whole = false;
     try {
       for (int read = data.read(buffer); read >= 0; read = data.read(buffer)) {
-        // A failure that has come ends the copy early.
+        // Stop sending if the router has already responded with an error.
         if (stream.hasNext() || stream.hasEnded() || !answer.awaitCapacity()) {
           return;
         }
@@ -248,9 +254,9 @@ public final class SqlSession implements AutoCloseable {
 
   /// Runs a `COPY ... TO STDOUT`.
   ///
-  /// @param sink takes the data; not closed
-  /// @return how many rows were copied
-  /// @throws IOException if the data cannot be written
+  /// @param sink receives the output; this method does not close it
+  /// @return the number of rows copied
+  /// @throws IOException if writing to `sink` fails
   public long copyOut(String sql, OutputStream sink) throws IOException {
     SqlAnswer answer = ask(request(sql), true, deadline.started());
     String tag = "";
@@ -287,7 +293,8 @@ public final class SqlSession implements AutoCloseable {
     return tag.startsWith("COPY ") ? Long.parseLong(tag.substring("COPY ".length())) : 0;
   }
 
-  /// Makes the text under way fail with 57014, soon; without effect if there is none. Any thread.
+  /// Requests cancellation of the running statement, which then fails with 57014. Does nothing if
+  /// no statement is running. Any thread may call this method.
   public void cancel() {
     SqlAnswer answer = current;
     if (answer != null) {
@@ -295,7 +302,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Tells a listener of notices and warnings from here on, on the session's thread.
+  /// Sets the listener for subsequent notices and warnings. It runs on the session's thread.
   public void onNotice(Consumer<SqlNotice> listener) {
     notices = listener;
   }
@@ -304,23 +311,24 @@ public final class SqlSession implements AutoCloseable {
     return transaction;
   }
 
-  /// Returns the settings that the router tells clients of, for instance `server_version`.
+  /// Returns the settings that the router reports to clients, for example `server_version`.
   public Map<String, String> settings() {
     return Map.copyOf(settings);
   }
 
-  /// Returns whether the session is over.
+  /// Returns whether the session was closed or its connection broke.
   public boolean isClosed() {
     return stream.hasEnded();
   }
 
-  /// Ends the session: what is under way is cancelled, and what was not committed rolled back.
+  /// Closes the session. The router cancels the running statement and rolls back uncommitted work.
   @Override
   public void close() {
     stream.close();
   }
 
-  /// Commits; throws what the transaction has failed with, where `COMMIT` would just roll back.
+  /// Commits and resets the session. If the transaction has failed, throws its error, because
+  /// `COMMIT` would silently roll back.
   void commitAndReset() {
     abandonAnswer();
     if (failure != null) {
@@ -355,8 +363,8 @@ public final class SqlSession implements AutoCloseable {
     return answer;
   }
 
-  /// Returns whether a text may have changed something once it was sent: in an open transaction
-  /// only if it ends it.
+  /// Returns whether sending `sql` may commit a change. In an open transaction, only a string that
+  /// ends the transaction can.
   private boolean mayChange(String sql) {
     String text = sql.stripLeading().toUpperCase(Locale.ROOT);
     if (transaction != Transaction.NONE) {
@@ -371,8 +379,8 @@ public final class SqlSession implements AutoCloseable {
     return !asks || Stream.of(";", "INTO", "PG_NOTIFY").anyMatch(text::contains);
   }
 
-  /// Returns a count that grows with each `COMMIT`, and each text that succeeds and leaves no
-  /// transaction open.
+  /// Returns a counter that increases with each `COMMIT`, and with each successful request that
+  /// leaves no transaction open.
   long commits() {
     return commits;
   }
@@ -393,7 +401,7 @@ public final class SqlSession implements AutoCloseable {
             notice.getSeverity(), notice.getMessage().getCode(), notice.getMessage().getMessage()));
   }
 
-  /// A request is answered.
+  /// Updates the session's state at the end of a request.
   void ended(SqlEnd end) {
     current = null;
     clean = end.getSessionReset();

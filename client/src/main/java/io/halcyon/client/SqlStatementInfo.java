@@ -3,10 +3,10 @@ package io.halcyon.client;
 import io.halcyon.proto.v1.SqlDescription;
 import java.util.List;
 
-/// What a statement takes and returns.
+/// The parameter types and result columns of a statement.
 ///
-/// @param parameterTypes as in SQL, `$1` first
-/// @param returnsRows whether it returns rows, perhaps without columns
+/// @param parameterTypes the SQL type names of `$1`, `$2` and so on
+/// @param returnsRows whether the statement returns a result set, which may have no columns
 public record SqlStatementInfo(
     List<String> parameterTypes, boolean returnsRows, List<SqlColumn> columns) {
   public SqlStatementInfo {
