@@ -4,10 +4,10 @@ import io.halcyon.rpc.tls.Tls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Servers that stand in for each other, and how connections with them are protected.
+/// The addresses of interchangeable servers, and the TLS settings for connecting to them.
 ///
-/// @param addresses `host:port` each, at least one
-/// @param tls null: not at all
+/// @param addresses at least one, each as `host:port`
+/// @param tls null for plaintext connections
 public record Endpoints(List<String> addresses, @Nullable Tls tls) {
   public Endpoints {
     addresses = List.copyOf(addresses);
@@ -16,12 +16,12 @@ public record Endpoints(List<String> addresses, @Nullable Tls tls) {
     }
   }
 
-  /// Names servers that are spoken with in the clear.
+  /// Returns endpoints for plaintext connections.
   public static Endpoints plain(List<String> addresses) {
     return new Endpoints(addresses, null);
   }
 
-  /// Returns the same protection with other addresses.
+  /// Returns endpoints with the same TLS settings and different addresses.
   public Endpoints at(List<String> others) {
     return new Endpoints(others, tls);
   }

@@ -7,22 +7,24 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Why a request did not succeed. Each kind names the caller's next step.
+/// The reason why a request failed. Each kind documents what the caller should do next.
 public sealed interface Failure {
-  /// Nothing was applied; ask `leaderHint`, or refresh the shard map when it is null.
+  /// The replica is not the shard's leader, and nothing was applied. Retry at `leaderHint`, or
+  /// refresh the shard map if it is null.
   record NotLeader(ShardId shard, @Nullable NodeId leaderHint) implements Failure {}
 
-  /// Nothing was applied; the shard does not own the key, whose ring is at least at `known`.
+  /// The shard does not own the key, and nothing was applied. The ring's epoch is at least `known`.
   record NotOwner(ShardId shard, Epoch known) implements Failure {}
 
-  /// Nothing was applied; the shard or node cannot serve for the moment (no leader, no lease,
-  /// starting, draining). Retry.
+  /// The shard or server is temporarily unavailable (no leader, no lease, starting or draining),
+  /// and nothing was applied. Retry.
   record Unavailable(String detail) implements Failure {}
 
-  /// Nothing was applied: transactions are in the way of a single operation. The router sees
-  /// whether they are alive and asks again; no client meets it.
+  /// Transactions block a single operation, and nothing was applied. The router checks whether they
+  /// are alive and retries, so clients never see this failure.
   ///
-  /// @param by the answer of the shard's leader, which names them; in the form of `txn-wire`
+  /// @param by the shard leader's response, which identifies the transactions, in the `txn-wire`
+  ///   encoding
   record Blocked(String detail, byte[] by) implements Failure {
     @Override
     public boolean equals(@Nullable Object other) {
@@ -37,15 +39,16 @@ public sealed interface Failure {
     }
   }
 
-  /// Nothing was applied; retry after the delay.
+  /// The request was rejected because of load, and nothing was applied. Retry after `retryAfter`.
   ///
-  /// @param answerBytes size of the answer for which there was no room; 0 if that was not why
+  /// @param answerBytes the size of the response that did not fit in memory; 0 if memory was not
+  ///   the cause
   record Overloaded(String detail, Duration retryAfter, int answerBytes) implements Failure {
     public Overloaded(String detail, Duration retryAfter) {
       this(detail, retryAfter, 0);
     }
 
-    /// Returns the failure of a read whose answer was made and dropped.
+    /// Returns the failure of a read whose response was built but dropped for lack of memory.
     public static Overloaded noRoom(long answerBytes) {
       return new Overloaded(
           ("no memory for an answer of %d bytes while other large responses are in flight: "
@@ -56,68 +59,72 @@ public sealed interface Failure {
     }
   }
 
-  /// Nothing was applied before the deadline.
+  /// The deadline expired, and nothing was applied.
   record DeadlineExceeded(String detail) implements Failure {}
 
-  /// The write may or may not be committed; only the same request id may be retried.
+  /// The write may or may not have committed. Retry it only with the same request ID.
   record Ambiguous(String detail) implements Failure {}
 
-  /// Nothing was applied now; what became of an earlier try is no longer known.
+  /// The request ID is older than the retry window. This attempt was not applied, and the outcome
+  /// of earlier attempts is no longer known.
   record RetryWindowPassed(String detail) implements Failure {}
 
-  /// The request is wrong; a retry cannot help.
+  /// The request is invalid. Do not retry it.
   record Invalid(String detail) implements Failure {}
 
-  /// The caller may not do that, and nothing was applied: somebody has to grant it first.
+  /// The caller lacks a required privilege, and nothing was applied.
   record Denied(String detail) implements Failure {}
 
-  /// The request is right, but this version of Halcyon cannot do it.
+  /// The request is valid, but this version of Halcyon does not support it.
   record Unsupported(String detail) implements Failure {}
 
-  /// The value in place does not allow the operation (an increment of text).
+  /// The stored state does not allow the operation: for example an increment of a non-numeric
+  /// value, an ended lease or a stale fencing token.
   record WrongValue(String detail) implements Failure {}
 
-  /// The snapshot asked for has been collected, or its position is otherwise out of range.
+  /// The requested snapshot has been garbage collected, or the position is otherwise out of range.
   record OutOfRange(String detail) implements Failure {}
 
   /// A clock is off by more than the configured offset; nothing was applied.
   record ClockSkew(String detail) implements Failure {}
 
-  /// Stored data is damaged and was not served; other replicas may still have it.
+  /// Stored data is corrupt and was not returned. Other replicas may have an intact copy.
   record Corrupted(ShardId shard, String detail) implements Failure {}
 
-  /// A bug or an unexpected condition of the server; whether a write was applied is not known.
+  /// A bug or an unexpected condition occurred. A write may or may not have been applied.
   record Internal(String detail) implements Failure {}
 
-  /// What only a transaction can meet. Nothing of it was applied; what was said in it may have to
-  /// be said again, so the single request is never safe to retry by itself.
+  /// A failure that occurs only in transactions. The request was not applied. Earlier statements
+  /// may need to run again, so it is never safe to retry only the failed request.
   sealed interface OfTransaction extends Failure {}
 
-  /// The transaction lost to another and is over. Begin it again, after a pause.
+  /// The transaction was aborted by a conflict. Retry it from the beginning after a backoff.
   record Conflicted(TxnConflict conflict) implements OfTransaction {}
 
-  /// This attempt lost to another transaction. Restart on the same session (the locks are kept, and
-  /// so is the place among the older ones) and say the statements again, or roll back.
+  /// This attempt had a conflict with another transaction. Restart it on the same session and
+  /// execute the statements again, or roll back. A restart keeps the transaction's locks and its
+  /// age-based priority.
   record MustRestart(TxnConflict conflict) implements OfTransaction {}
 
-  /// The lock was not to be had. The statement had no effect, and the transaction goes on.
+  /// The lock could not be acquired. The statement had no effect, and the transaction stays open.
   record LockNotAvailable(TxnConflict conflict) implements OfTransaction {}
 
-  /// The transaction is over, not by a conflict. Begin it again.
+  /// The transaction was aborted for a reason other than a conflict. Retry it from the beginning.
   record TxnEnded(EndCause cause, String detail) implements OfTransaction {}
 
-  /// The transaction is over: it would have written more than it may. Split it.
+  /// The transaction was aborted because it exceeded the write limit. Split it into smaller ones.
   record TxnTooLarge(String detail) implements OfTransaction {}
 
-  /// Why a transaction ended that did not lose to another.
+  /// Why a transaction was aborted, other than by a conflict.
   enum EndCause {
-    /// Silent for longer than allowed.
+    /// The transaction exceeded its idle timeout.
     IDLE,
-    /// Alive for longer than allowed.
+    /// The transaction exceeded its maximum lifetime.
     TIMEOUT,
-    /// By an operator.
+    /// An operator aborted the transaction.
     OPERATOR,
-    /// Its router does not know it (any more): lost with a router, or ended before.
+    /// The router does not know the transaction: it was lost in a router failure, or had already
+    /// ended.
     UNKNOWN
   }
 
@@ -130,7 +137,7 @@ public sealed interface Failure {
         || this instanceof Overloaded;
   }
 
-  /// Returns a sentence for people: what happened and what to do.
+  /// Returns a human-readable description of the failure and, where possible, the remedy.
   default String message() {
     if (this instanceof NotLeader f) {
       return "shard "

@@ -1,6 +1,7 @@
 package io.halcyon.core.failure;
 
-/// Carries a {@link Failure} over an API border; inside protocol code failures are values.
+/// Carries a {@link Failure} across an API boundary. Protocol code passes failures as values
+/// instead.
 public final class HalcyonException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +22,8 @@ public final class HalcyonException extends RuntimeException {
     this.failure = failure;
   }
 
-  /// Returns an immutable one without a stack trace, for refusals that must cost next to nothing.
+  /// Returns an immutable, reusable exception without a stack trace, for rejections that must be
+  /// cheap.
   public static HalcyonException shared(Failure failure) {
     return new HalcyonException(failure, false);
   }

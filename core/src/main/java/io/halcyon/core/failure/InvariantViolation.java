@@ -1,6 +1,7 @@
 package io.halcyon.core.failure;
 
-/// A broken invariant: the replica that throws it must stop and keep the evidence, never continue.
+/// Signals a violated invariant. The replica that throws it must stop and preserve its state for
+/// diagnosis.
 public final class InvariantViolation extends Error {
   private static final long serialVersionUID = 1L;
 

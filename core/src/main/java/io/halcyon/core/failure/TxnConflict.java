@@ -5,33 +5,35 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Why a transaction lost, in terms that help: with whom it met, where, and what would help.
+/// Describes a transaction conflict: its cause, the other transaction, the key and a remedy.
 ///
-/// The array is not copied: whoever hands it over must not change it afterwards.
+/// The key array is not copied, so the caller must not modify it afterwards.
 ///
-/// @param other names the other transaction, as `txn list` shows it and `txn abort` takes it; empty
-///   if it is not known
-/// @param key where they met, as the user knows it; empty if it is not known or was not one key
-/// @param waitedMillis how long this transaction had waited for a lock
-/// @param hint what would help, as a clause
+/// @param other the other transaction's ID, as `txn list` shows it and `txn abort` accepts it;
+///   empty if unknown
+/// @param key the user key of the conflict; empty if it is unknown or the conflict was not on a
+///   single key
+/// @param waitedMillis how long this transaction waited for a lock
+/// @param hint a suggested remedy, phrased as a clause
 public record TxnConflict(Cause cause, String other, byte[] key, long waitedMillis, String hint) {
-  /// What kind of conflict it was; each with PostgreSQL's SQLSTATE.
+  /// The kind of conflict, with its PostgreSQL SQLSTATE.
   public enum Cause {
-    /// A key or range that was read has changed.
+    /// A key or range that the transaction read has changed.
     READ_CHANGED("40001"),
-    /// A key that is written has a version after the transaction's snapshot.
+    /// A key that the transaction writes has a version newer than its snapshot.
     WRITE_CHANGED("40001"),
-    /// A cycle of waiting transactions, of which this is the youngest.
+    /// The transaction was the youngest in a deadlock, and was chosen as the victim.
     DEADLOCK("40P01"),
-    /// The lock is held, and the statement would not wait.
+    /// Another transaction holds the lock, and the statement specified `NOWAIT`.
     LOCK_NOT_AVAILABLE("55P03"),
-    /// The lock was not had in time.
+    /// The wait for a lock timed out.
     LOCK_TIMEOUT("55P03"),
-    /// Ended by somebody who missed its heartbeats.
+    /// Another transaction or an operator aborted the transaction, for example after missed
+    /// heartbeats, or it lost a lock.
     ABORTED_BY_OTHER("40001"),
-    /// Readers pushed its commit timestamp again and again.
+    /// Concurrent reads repeatedly pushed the transaction's commit timestamp.
     PUSHED("40001"),
-    /// It could not commit by the timestamp that it was bound to.
+    /// The transaction could not commit before its commit deadline.
     TOO_LATE("40001");
 
     private final String sqlState;
@@ -45,14 +47,14 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
     }
   }
 
-  /// Returns a sentence for people.
+  /// Returns a human-readable description of the conflict.
   public String explain() {
     return explain(key.length == 0 ? "" : "key " + keyText());
   }
 
-  /// Returns the sentence with other words for the key.
+  /// Like {@link #explain()}, but with a caller-supplied description of the key.
   ///
-  /// @param place empty to leave the key out
+  /// @param place the description; empty to omit the key
   public String explain(String place) {
     String who = other.isEmpty() ? "another transaction" : "transaction " + other;
     String where = place.isEmpty() ? "" : " on " + place;

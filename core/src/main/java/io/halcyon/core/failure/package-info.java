@@ -1,4 +1,5 @@
-/// Why a request did not succeed: one closed set of kinds, each with the caller's next step.
+/// The reasons why a request can fail: a closed set of kinds, each of which documents what the
+/// caller should do next.
 @NullMarked
 package io.halcyon.core.failure;
 

@@ -1,9 +1,9 @@
 package io.halcyon.core.hlc;
 
-/// A point in hybrid logical time: `milliseconds since 1970 (48 bits) | counter (16 bits)`.
+/// A hybrid logical clock (HLC) timestamp: `milliseconds since 1970 (48 bits) | counter (16 bits)`.
 ///
-/// Hot paths keep the packed `long`; packed values are non-negative, so they compare as signed
-/// longs.
+/// Hot paths use the packed `long` directly. Packed values are non-negative, so they compare as
+/// signed longs.
 public record HlcTimestamp(long packed) implements Comparable<HlcTimestamp> {
   public static final HlcTimestamp ZERO = new HlcTimestamp(0);
   public static final long MAX_PACKED = Long.MAX_VALUE;

@@ -6,15 +6,15 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/// Whom a process accepts at the other end. All must have a certificate of a trusted authority.
+/// The peers that a process accepts on a TLS connection. A peer's certificate must be issued by a
+/// trusted certificate authority (CA).
 ///
-/// Processes of a cluster know each other by the common name and not by their host: whatever names
-/// and addresses they are reached at, and wherever they move. A user's certificate never passes for
-/// a process's.
+/// Nodes and routers are identified by their certificate's common name, not by their host name, so
+/// their addresses may change. A user's certificate is never accepted as that of a node or router.
 public enum Counterpart {
-  /// A server by the name that was dialled, as in HTTPS.
+  /// A server whose certificate matches the host name that the client connected to, as in HTTPS.
   NAMED_HOST(Set.of()),
-  /// A client; it need not show a certificate.
+  /// A client, for which a certificate is optional.
   CLIENT(Set.of()),
   NODE(Set.of(Counterpart.NODE_NAME)),
   NODE_OR_ROUTER(Set.of(Counterpart.NODE_NAME, Counterpart.ROUTER_NAME));
@@ -29,7 +29,7 @@ public enum Counterpart {
     this.commonNames = commonNames;
   }
 
-  /// Returns whether the other end is a process of the cluster.
+  /// Returns whether the peer is a node or a router.
   boolean isMember() {
     return !commonNames.isEmpty();
   }
@@ -38,7 +38,7 @@ public enum Counterpart {
     return commonNames.isEmpty() || commonNames.contains(commonName(certificate));
   }
 
-  /// Returns whether a common name is that of the cluster's processes.
+  /// Returns whether a common name identifies a node or a router.
   public static boolean isMember(String commonName) {
     return NODE_OR_ROUTER.commonNames.contains(commonName);
   }

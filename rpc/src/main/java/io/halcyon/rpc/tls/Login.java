@@ -7,7 +7,7 @@ import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A user with his password, as HTTP has them (RFC 7617). Travels over TLS only.
+/// A user name and password for HTTP Basic authentication (RFC 7617). Sent only over TLS.
 public record Login(String user, String password) {
   private static final String SCHEME = "Basic ";
 
@@ -23,17 +23,17 @@ public record Login(String user, String password) {
     return SCHEME + Base64.getEncoder().encodeToString(both);
   }
 
-  /// Returns the headers of a call. Needs `io.halcyon:rpc` on the class path.
+  /// Returns gRPC metadata that carries this login. Requires `io.halcyon:rpc` on the class path.
   public Metadata headers() {
     return GrpcSecurity.headers(this);
   }
 
-  /// Reads the headers of a call; empty if they say none, or nothing sensible.
+  /// Parses the login in gRPC metadata; empty if it is absent or malformed.
   public static Optional<Login> of(Metadata headers) {
     return GrpcSecurity.login(headers);
   }
 
-  /// The same of the value of an `Authorization` header.
+  /// Parses the value of an `Authorization` header; empty if it is null or malformed.
   public static Optional<Login> ofHeader(@Nullable String value) {
     if (value == null || !value.startsWith(SCHEME)) {
       return Optional.empty();

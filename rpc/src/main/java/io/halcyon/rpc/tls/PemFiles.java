@@ -22,12 +22,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Names the PEM files of one party.
+/// The paths of the PEM files of a client or server.
 ///
-/// @param authorities certificates of the authorities that it trusts
-/// @param certificate its own, those of intermediate authorities after it; null for a client that
-///   shows none
-/// @param key the certificate's private key, not encrypted
+/// @param authorities the trusted CA certificates
+/// @param certificate its own certificate, followed by any intermediate certificates; null for a
+///   client without a certificate
+/// @param key the certificate's unencrypted private key; null exactly if `certificate` is null
 public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable Path key) {
   private static final int BYTES_MAX = 1 << 20;
   private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA");
@@ -50,7 +50,7 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
     }
   }
 
-  /// Trusts an authority's servers, and shows no certificate.
+  /// Returns the files of a client that trusts the given CAs and has no certificate of its own.
   public static PemFiles trusting(Path authorities) {
     return new PemFiles(authorities, null, null);
   }
@@ -65,9 +65,9 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
     return files;
   }
 
-  /// Reads the files. Messages name a file and what is wrong with it, never its contents.
+  /// Reads the files. Error messages name the file and the problem, but never include its contents.
   ///
-  /// @throws IOException if one cannot be read, or key and certificate do not belong together
+  /// @throws IOException if a file cannot be read, or the key does not match the certificate
   Credentials read() throws IOException {
     List<X509Certificate> trusted = certificates(authorities);
     if (certificate == null || key == null) {
@@ -119,7 +119,7 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
     throw new IOException(file + " holds no key of " + String.join(", ", KEY_ALGORITHMS), refused);
   }
 
-  /// Wraps a key in PKCS #1, which cert-manager and others write, as PKCS #8.
+  /// Converts a PKCS #1 key, as written by cert-manager and other tools, to PKCS #8.
   private static byte[] ofRsa(byte[] key) {
     int length = RSA_HEADER.length + 4 + key.length;
     return ByteBuffer.allocate(4 + length)

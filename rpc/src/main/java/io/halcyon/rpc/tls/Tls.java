@@ -19,9 +19,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// How one process protects its connections: its certificate, and whom it accepts as client and as
-/// server. Event loops carry it, so that all that runs on them is protected and nothing is left in
-/// the clear by mistake. Files are read again when they change. Thread-safe.
+/// The TLS settings of one process: its certificate, and the clients and servers that it accepts.
+///
+/// The settings are attached to event loops, so every connection on those loops uses TLS and none
+/// is left in plaintext by mistake. The files are reloaded when they change. Thread-safe.
 public final class Tls {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -48,30 +49,30 @@ public final class Tls {
     this.accepting = context(clients);
   }
 
-  /// A node: nodes and routers call it, it calls nodes.
+  /// Returns the settings of a node, which accepts nodes and routers and connects to nodes.
   ///
-  /// @throws IOException if the files cannot be read or used
+  /// @throws IOException if the files are unreadable or invalid
   public static Tls node(PemFiles files) throws IOException {
     return of(files, Counterpart.NODE_OR_ROUTER, Counterpart.NODE);
   }
 
-  /// A router: clients call it, it calls nodes.
+  /// Returns the settings of a router, which accepts clients and connects to nodes.
   ///
-  /// @throws IOException if the files cannot be read or used
+  /// @throws IOException if the files are unreadable or invalid
   public static Tls router(PemFiles files) throws IOException {
     return of(files, Counterpart.CLIENT, Counterpart.NODE);
   }
 
-  /// A client of routers, each of which must be who it was dialled as.
+  /// Returns the settings of a client, which verifies each router's host name.
   ///
-  /// @throws IOException if the files cannot be read or used
+  /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files) throws IOException {
     return of(files, Counterpart.CLIENT, Counterpart.NAMED_HOST);
   }
 
-  /// The same for a client that gives user and password with every call.
+  /// Returns the settings of a client that also sends a user name and password with every call.
   ///
-  /// @throws IOException if the files cannot be read or used
+  /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files, Login login) throws IOException {
     return new Tls(
         new RenewedCredentials(files, CHECK_EVERY, SystemClock.INSTANCE),
@@ -86,7 +87,7 @@ public final class Tls {
         new RenewedCredentials(files, CHECK_EVERY, SystemClock.INSTANCE), clients, servers, null);
   }
 
-  /// For tests, which do not wait for files to be looked at again.
+  /// For tests, which advance the clock instead of waiting for the next reload check.
   static Tls of(PemFiles files, Counterpart clients, Counterpart servers, PhysicalClock clock)
       throws IOException {
     return new Tls(new RenewedCredentials(files, CHECK_EVERY, clock), clients, servers, null);
@@ -100,25 +101,25 @@ public final class Tls {
     return credentials.files();
   }
 
-  /// Returns when the certificate in use or one of its issuers expires; empty without a
+  /// Returns the earliest expiry time of the current certificate and its issuers; empty without a
   /// certificate.
   public Optional<Instant> certificateExpiry() {
     return credentials.current().expiry();
   }
 
-  /// One end of a connection, in the JDK's types.
+  /// The TLS settings of one end of a connection, as JDK types.
   ///
-  /// @param mutual whether the other end is a node or router, which must show a certificate
+  /// @param mutual whether the peer is a node or router, which must present a certificate
   public record Side(KeyManager keys, TrustManager trust, List<String> protocols, boolean mutual) {}
 
-  /// Returns what this process dials servers with.
+  /// Returns the settings for outgoing connections.
   public Side clientSide() {
     return side(servers);
   }
 
-  /// Returns what this process accepts clients with.
+  /// Returns the settings for incoming connections.
   ///
-  /// @throws IOException if there is no certificate to show
+  /// @throws IOException if this process has no certificate
   public Side serverSide() throws IOException {
     if (credentials.current().key() == null) {
       throw new IOException("a server needs a certificate and its key");
@@ -134,9 +135,9 @@ public final class Tls {
         other.isMember());
   }
 
-  /// Returns the context of a gRPC server. Needs `io.halcyon:rpc` on the class path.
+  /// Returns the context for a gRPC server. Requires `io.halcyon:rpc` on the class path.
   ///
-  /// @throws IOException if there is no certificate to show
+  /// @throws IOException if this process has no certificate
   public SslContext grpcServer() throws IOException {
     return GrpcSecurity.serverContext(this);
   }
@@ -146,9 +147,9 @@ public final class Tls {
     return GrpcSecurity.clientContext(this);
   }
 
-  /// Returns an engine for a connection between nodes that is not gRPC's.
+  /// Returns an engine for a non-gRPC connection between nodes.
   ///
-  /// @param dialling whether this end has opened the connection
+  /// @param dialling whether this end opened the connection
   public SSLEngine peerEngine(boolean dialling) {
     SSLEngine engine = peers.createSSLEngine();
     engine.setUseClientMode(dialling);
@@ -157,13 +158,14 @@ public final class Tls {
     return engine;
   }
 
-  /// Returns a socket over one that was accepted, which is closed with it. The handshake is still
-  /// to come; the client need not show a certificate.
+  /// Wraps an accepted socket in TLS, without starting the handshake. Closing the result closes the
+  /// accepted socket. A client certificate is optional.
   public SSLSocket over(Socket accepted) throws IOException {
     return over(accepted, new byte[0]);
   }
 
-  /// The same when the first bytes of the handshake have been read already.
+  /// Like {@link #over(Socket)}, for a socket from which the first bytes of the handshake were
+  /// already read.
   public SSLSocket over(Socket accepted, byte[] consumed) throws IOException {
     SSLSocket socket =
         (SSLSocket)
@@ -178,7 +180,7 @@ public final class Tls {
     return socket;
   }
 
-  /// Returns what an HTTPS server shows its certificate with.
+  /// Returns the context for an HTTPS server.
   public SSLContext accepting() {
     return accepting;
   }

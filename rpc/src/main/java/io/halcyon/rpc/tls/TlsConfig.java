@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Settings of a server's TLS, prefixes `node.tls` and `router.tls`.
+/// The TLS settings of a server, under the prefixes `node.tls` and `router.tls`.
 ///
-/// @param ca certificates of the trusted authorities; with it the other two must be given
+/// @param ca the trusted CA certificates; `ca`, `cert` and `key` must be set together
 /// @param cert the server's certificate
 /// @param key the certificate's private key
-/// @param insecure allows to listen where others can reach the server although TLS is off
+/// @param insecure whether the server may listen on a non-loopback address without TLS
 @Describe("TLS is enabled when its files are set; they are reloaded when they change.")
 public record TlsConfig(
     @Describe("PEM file with the cluster's CA certificates.") @Nullable Path ca,
@@ -33,18 +33,19 @@ public record TlsConfig(
     }
   }
 
-  /// How a kind of process makes its TLS.
+  /// Creates the {@link Tls} of one kind of process, such as a node or a router.
   @FunctionalInterface
   public interface Maker {
     Tls make(PemFiles files) throws IOException;
   }
 
-  /// Returns the server's TLS; empty if it is off.
+  /// Loads the server's TLS settings; empty if TLS is off.
   ///
-  /// @param prefix of these settings, for messages
-  /// @param hosts where the server listens
-  /// @throws IOException if the files cannot be read or used
-  /// @throws ConfigException if it is off, others can reach a host, and nobody has said `insecure`
+  /// @param prefix the prefix of these settings, for error messages
+  /// @param hosts the hosts on which the server listens
+  /// @throws IOException if the files are unreadable or invalid
+  /// @throws ConfigException if TLS is off, a host is not a loopback address, and `insecure` is not
+  ///   set
   public Optional<Tls> open(String prefix, Maker maker, List<String> hosts) throws IOException {
     Path authorities = ca;
     if (authorities != null) {

@@ -1,9 +1,8 @@
-/// TLS of connections: PEM files as contexts, renewed without a restart, and who may speak with
-/// whom.
+/// TLS for connections: loads PEM files, reloads them without a restart, and authenticates peers.
 ///
-/// Nodes, routers and users have certificates of one authority; the common name tells which of them
-/// somebody is ({@link io.halcyon.rpc.tls.Counterpart}). Must not know what is said over a
-/// connection. Start reading at {@link io.halcyon.rpc.tls.Tls}.
+/// Nodes, routers and users have certificates from the same CA. The common name distinguishes them
+/// ({@link io.halcyon.rpc.tls.Counterpart}). This package must not depend on the protocols that run
+/// over a connection. Start with {@link io.halcyon.rpc.tls.Tls}.
 @NullMarked
 package io.halcyon.rpc.tls;
 
