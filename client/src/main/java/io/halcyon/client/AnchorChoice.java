@@ -3,15 +3,15 @@ package io.halcyon.client;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Follows which key the router takes as a transaction's anchor, so that the outcome can be asked
-/// for when the router is lost: what the begin names, else the first key locked, else at commit the
-/// first written.
+/// Tracks which key the router chooses as a transaction's anchor, so that the client can look up
+/// the outcome if the router fails. The anchor is the key in the begin request, else the first key
+/// locked, else (at commit) the first key written.
 ///
-/// A wrong guess would be dangerous: the status would be asked where nobody knows of the commit,
-/// and the request would be tried again as undecided. So only what the router has answered counts
-/// (a statement that it refused chooses nothing, unless the refusal says so), and after a restart
-/// the router says what is fixed. What was sent and not answered is the last resort, for callers
-/// that commit before they have the answers. Thread-safe.
+/// A wrong anchor is unsafe: the status lookup would go to a shard without the transaction record,
+/// and the client would retry a request that has committed. This class therefore relies on the
+/// router's responses. A rejected statement sets no anchor unless its failure reports one. After a
+/// restart, the router reports the anchor that is fixed. A key that was sent but not acknowledged
+/// is only a fallback, for callers that commit before the responses arrive. Thread-safe.
 final class AnchorChoice {
   private byte @Nullable [] fixed;
   private byte @Nullable [] firstWritten;
@@ -29,14 +29,15 @@ final class AnchorChoice {
     }
   }
 
-  /// A lock is on its way.
+  /// Records a lock request in flight.
   synchronized void mayBeChosenBy(CompletableFuture<?> answer) {
     if (fixed == null) {
       known = CompletableFuture.allOf(known, answer).exceptionally(ignored -> null);
     }
   }
 
-  /// Completes when no lock is on its way that may choose the anchor: a commit waits for that.
+  /// Returns a future that completes when no lock request that may set the anchor is in flight. A
+  /// commit waits for it.
   synchronized CompletableFuture<Void> known() {
     return known;
   }
@@ -63,9 +64,9 @@ final class AnchorChoice {
     return firstWritten == null ? firstSent : firstWritten;
   }
 
-  /// A new attempt buffers its writes anew.
+  /// Forgets the buffered writes, which the new attempt sends again.
   ///
-  /// @param anchor what the router says is fixed; empty if nothing is
+  /// @param anchor the anchor that the router reports as fixed; empty if there is none
   synchronized void restarted(byte[] anchor) {
     fixed = anchor.length == 0 ? null : anchor;
     firstWritten = null;

@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the bodies of answers. Whatever does not follow the layout is a {@link
-/// MalformedFrameException}. Where the caller named the key, it is the caller's that is returned.
+/// Decodes response bodies. A malformed body throws {@link MalformedFrameException}. If the caller
+/// supplied the key, the result contains the caller's array.
 final class Answers {
   private Answers() {}
 

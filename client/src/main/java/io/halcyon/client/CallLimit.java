@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/// Bounds the calls of a client that are under way, sent or waiting.
+/// Limits the number of a client's calls that are in flight or queued.
 ///
-/// A burst may queue up to the configured bound. Whoever reaches that has more than a burst, and a
-/// queue that stays full only makes every answer late: so a much lower bound holds until nothing
-/// has been refused for a second. After Maurer, "Fail at Scale" (ACM Queue, 2015), "Controlled
+/// A burst may queue up to the configured limit. Reaching the limit indicates sustained overload,
+/// in which a full queue only delays every response. A much lower limit then applies until no call
+/// has been rejected for one second. See Maurer, "Fail at Scale" (ACM Queue, 2015), "Controlled
 /// Delay".
 ///
 /// Thread-safe and lock-free.
@@ -22,7 +22,7 @@ final class CallLimit {
   private final AtomicInteger calls = new AtomicInteger();
   private volatile long calmAt;
 
-  /// @param lasting the bound while overload lasts; enough to keep the cluster busy
+  /// @param lasting the limit during sustained overload, high enough to keep the cluster busy
   /// @param nanos a monotonic clock
   CallLimit(int burst, IntSupplier lasting, LongSupplier nanos) {
     this.burst = burst;
@@ -31,7 +31,7 @@ final class CallLimit {
     this.calmAt = nanos.getAsLong();
   }
 
-  /// Counts a call until it [#leave]s; returns false if it is refused.
+  /// Admits a call and counts it until [#leave]. Returns false if the call is rejected.
   boolean enter() {
     int count = calls.incrementAndGet();
     if (count <= Math.min(burst, lasting.getAsInt())) {

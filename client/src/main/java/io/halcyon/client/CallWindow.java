@@ -4,26 +4,27 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the calls that are on the wire; the others wait here, in order.
+/// A congestion window that limits the calls in flight. Other calls wait here in FIFO order.
 ///
-/// Sent all at once, a burst would wait in buffers instead, where its attempts time out, are made
-/// again, and are carried out for nobody: a cluster at full speed that answers nothing in time. An
-/// attempt that waits here costs the cluster nothing.
+/// Without the window, a burst would wait in buffers, where its attempts would time out and be
+/// retried. The cluster would then spend its capacity on abandoned attempts and complete no call in
+/// time. An attempt that waits here costs the cluster nothing.
 ///
-/// Many clients together would still send too much, so each finds its share as TCP does: the window
-/// halves at a sign of congestion and grows by a step with each window of calls without one (Chiu
-/// and Jain, "Analysis of the Increase and Decrease Algorithms for Congestion Avoidance", 1989).
+/// Many clients together could still overload the cluster, so each adapts its window by additive
+/// increase and multiplicative decrease (AIMD), as TCP does. The window halves on congestion, and
+/// grows by one step after each full window of calls without congestion (Chiu and Jain, "Analysis
+/// of the Increase and Decrease Algorithms for Congestion Avoidance", 1989).
 ///
-/// A large call takes as many places as small ones of the same bytes would.
+/// The window is measured in slots (`places`). A large call takes slots in proportion to its size.
 ///
 /// Thread-safe.
 final class CallWindow {
-  /// By so many places it grows, and it never has fewer.
+  /// The additive increase in slots, which is also the minimum window size.
   static final int STEP = 32;
 
   private static final int BYTES_OF_A_PLACE = 4096;
 
-  // With the places that each needs.
+  // The queued calls, each with the number of slots that it needs.
   private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
   private final int placesMax;
   private volatile int places;
@@ -37,8 +38,8 @@ final class CallWindow {
     this.places = places;
   }
 
-  /// Returns how many places a call with a body of so many bytes takes: never so many that it would
-  /// keep all others waiting by itself.
+  /// Returns the number of slots for a body of this size. It is at most half the window, so that
+  /// one call cannot block all others.
   int placesOf(int bytes) {
     return Math.max(1, Math.min(bytes / BYTES_OF_A_PLACE, places / 2));
   }
@@ -47,13 +48,13 @@ final class CallWindow {
     return places;
   }
 
-  /// Returns what an attempt that is sent now tells [#congested].
+  /// Returns the generation that an attempt sent now must pass to [#congested].
   int generation() {
     return halvings;
   }
 
-  /// An attempt was shed, or answered late. Of those that were under way together only the first
-  /// counts.
+  /// Halves the window after an attempt was shed or its response was late. Of the attempts that
+  /// were in flight together, only the first has this effect.
   synchronized void congested(int generation) {
     if (generation == halvings) {
       halvings = generation + 1;
@@ -62,7 +63,7 @@ final class CallWindow {
     }
   }
 
-  /// An attempt was answered in good time; its [#leave] follows.
+  /// Records a timely response. The caller must still call [#leave].
   synchronized void answered(int size) {
     answeredInTime += size;
     if (answeredInTime >= places) {
@@ -71,15 +72,16 @@ final class CallWindow {
     }
   }
 
-  /// Returns whether more calls have a place than there are now.
+  /// Returns whether more slots are taken than the window now has.
   synchronized boolean overfull() {
     return taken > places;
   }
 
-  /// Runs `start` when there is a place; it has all that it needs then, until [#leave].
+  /// Runs `start` once a slot is free. The call then holds `size` slots until [#leave], even if
+  /// that exceeds the window.
   ///
-  /// @param size how many places it takes
-  /// @return false if it had to queue
+  /// @param size the number of slots
+  /// @return false if the call was queued
   boolean enter(Runnable start, int size) {
     synchronized (this) {
       if (taken >= places || starting || !waiting.isEmpty()) {
@@ -92,12 +94,12 @@ final class CallWindow {
     return true;
   }
 
-  /// Takes a call out of the queue; returns false if it has got its place meanwhile.
+  /// Removes a call from the queue. Returns false if it has already started.
   synchronized boolean withdraw(Runnable start) {
     return waiting.remove(start) != null;
   }
 
-  /// Gives places to the next in line.
+  /// Releases slots and starts queued calls.
   void leave(int size) {
     synchronized (this) {
       taken -= size;

@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/// Turns the client's operations into the bodies that travel in frames. Keys in frames are stored
-/// keys, with their keyspace byte. Every argument is checked here.
+/// Validates the arguments of operations and encodes them as frame bodies. Frames contain stored
+/// keys, which include the keyspace byte.
 final class Calls {
   private static final byte[] KV_END = {StoredKey.KV + 1};
 

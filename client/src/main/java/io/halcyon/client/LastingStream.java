@@ -9,13 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A router's stream of messages that is opened again whenever it breaks or falls silent, at
-/// another router if need be. It keeps trying for as long as it takes, and fails only for what no
-/// retry can mend.
+/// A response stream that reconnects when it breaks or times out, to another router if necessary.
+/// It retries indefinitely and fails only on a non-retryable error.
 ///
-/// {@link #poll} is for one thread; {@link #close} for any.
+/// Only one thread may call {@link #poll}. Any thread may call {@link #close}.
 ///
-/// @param <A> a message
+/// @param <A> the message type
 final class LastingStream<A> implements AutoCloseable {
   private final Session session;
   private final long silenceNanos;
@@ -27,8 +26,8 @@ final class LastingStream<A> implements AutoCloseable {
   private int router;
   private int failures;
 
-  /// @param silence after which a stream that says nothing counts as broken
-  /// @param opener opens a stream at a router, from where the last one has ended
+  /// @param silence the time without a message after which the stream counts as broken
+  /// @param opener opens a stream to a router, resuming where the previous stream ended
   LastingStream(Session session, Duration silence, IntFunction<ResponseStream<?, A>> opener) {
     this.session = session;
     this.silenceNanos = silence.toNanos();
@@ -37,7 +36,8 @@ final class LastingStream<A> implements AutoCloseable {
     this.reopenNanos = session.nowNanos();
   }
 
-  /// Opens the first stream at once: so what happens before the first {@link #poll} is seen, too.
+  /// Opens the first stream immediately, so that events before the first {@link #poll} are not
+  /// missed.
   void open() {
     session.opened(this);
     openStream();
@@ -52,10 +52,10 @@ final class LastingStream<A> implements AutoCloseable {
     }
   }
 
-  /// Waits for the next message.
+  /// Waits up to `patience` for the next message.
   ///
-  /// @return null when none came in time, or this has been closed
-  /// @throws HalcyonException if the stream cannot go on
+  /// @return null if the wait timed out or the stream is closed
+  /// @throws HalcyonException on a non-retryable failure
   @Nullable A poll(Duration patience) {
     long until = session.nowNanos() + patience.toNanos();
     try {
@@ -76,7 +76,8 @@ final class LastingStream<A> implements AutoCloseable {
     return null;
   }
 
-  /// Makes one step: opens a stream, waits for its next item, or for the time to open another.
+  /// Performs one step: opens a stream, waits for its next item, or waits for the reconnect
+  /// backoff.
   private @Nullable A step(long patienceNanos) throws InterruptedException {
     ResponseStream<?, A> current = stream;
     long now = session.nowNanos();
@@ -88,7 +89,7 @@ final class LastingStream<A> implements AutoCloseable {
       }
       return null;
     }
-    // What has come is taken first, however long ago that was.
+    // Take a queued message before checking the timeout, even if it arrived long ago.
     long silentAt = heardNanos + silenceNanos;
     long wait = Math.max(0, Math.min(patienceNanos, silentAt - now));
     ResponseStream.Item<A> item = current.next(Duration.ofNanos(wait));
@@ -137,7 +138,7 @@ final class LastingStream<A> implements AutoCloseable {
     return closed.getCount() == 0;
   }
 
-  /// Ends the stream; a waiting {@link #poll} returns null. Any number of times.
+  /// Closes the stream. A blocked {@link #poll} returns null. Idempotent.
   @Override
   public void close() {
     closed.countDown();

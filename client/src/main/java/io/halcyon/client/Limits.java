@@ -6,7 +6,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.rpc.FrameConfig;
 import java.time.Duration;
 
-/// Checks what a caller passes before it is sent; each failure is `Invalid` and names the limit.
+/// Validates arguments before they are sent. Each failure is `Invalid` and states the limit.
 final class Limits {
   static final long TTL_MILLIS_MAX = Duration.ofDays(36_500).toMillis();
 
@@ -28,7 +28,7 @@ final class Limits {
     return key;
   }
 
-  /// Checks a bound of a range: empty, a key, or the next key after one.
+  /// Checks a range bound, which may be empty, a key, or a key's immediate successor.
   static byte[] bound(byte[] bound) {
     if (bound.length > StoredKey.KEY_BYTES_MAX + 1) {
       throw invalid(
@@ -45,7 +45,7 @@ final class Limits {
     return value;
   }
 
-  /// Returns the milliseconds of a time to live; zero stays zero: for ever.
+  /// Converts a time to live to milliseconds. Zero means no expiry.
   static long ttlMillis(Duration ttl) {
     if (ttl.isZero()) {
       return 0;

@@ -6,7 +6,7 @@ import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.RequestId;
 
-/// The protobuf form of what calls are made of. Keys become stored keys.
+/// Converts the parts of a call to protobuf messages, and user keys to stored keys.
 final class Messages {
   private Messages() {}
 
@@ -35,7 +35,7 @@ final class Messages {
     return write(write, storedKey(write.key()));
   }
 
-  /// @param key as the message names it: stored in frames, the user's in programs
+  /// @param key the stored key for a frame, or the user key for a program
   static io.halcyon.proto.v1.Write write(Write write, ByteString key) {
     var message = io.halcyon.proto.v1.Write.newBuilder().setKey(key);
     if (write instanceof Write.Put put) {
@@ -65,7 +65,7 @@ final class Messages {
     return compare(condition, storedKey(condition.key()));
   }
 
-  /// @param key as the message names it: stored in frames, the user's in programs
+  /// @param key the stored key for a frame, or the user key for a program
   static Compare compare(Condition condition, ByteString key) {
     Compare.Builder message = Compare.newBuilder().setKey(key);
     if (condition instanceof Condition.Existence existence) {

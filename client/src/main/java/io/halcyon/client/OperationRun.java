@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One call on its way: its attempts, one after another, until an answer, a failure that no retry
-/// can mend, or the deadline.
+/// The retry loop of one pipelined call. It makes attempts until it gets a response, a
+/// non-retryable failure, or reaches the deadline.
 ///
-/// Only one attempt is under way at a time, so each step has the object to itself; the queue of the
-/// connection and the timers hand it from thread to thread.
+/// Only one attempt is in flight at a time, so the state needs no lock. The connection's queue and
+/// the timers hand the object safely between threads.
 final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Call {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
   private static final Failure NOT_SENT =
@@ -50,7 +50,8 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     return future;
   }
 
-  /// Makes an attempt when the window has room, unless most of the time has passed by then.
+  /// Makes an attempt once the window has a free slot. Fails the call if it is still queued after
+  /// three quarters of its remaining time.
   @Override
   public void attempt() {
     if (inWindow) {
@@ -139,7 +140,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       session.window().congested(generation);
     }
     if (!shed || session.window().overfull()) {
-      leaveWindow(); // to queue anew: calls for a shard without a leader must let others by
+      leaveWindow(); // requeue, so that calls to a leaderless shard do not block others
     }
     if (!RetryRules.mayRetry(failure)
         || attempts >= session.retry().attemptsMax()

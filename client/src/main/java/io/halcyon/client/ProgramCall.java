@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// One program on its way: its attempts, one after another, all under the same request id, until an
-/// answer, a failure that no retry can mend, or the deadline.
+/// The retry loop of one program. It makes attempts with the same request ID until it gets a
+/// response, a non-retryable failure, or reaches the deadline.
 ///
-/// Only one attempt is under way at a time, so each step has the object to itself; the channel and
-/// the timers hand it from thread to thread.
+/// Only one attempt is in flight at a time, so the state needs no lock. The channel and the timers
+/// hand the object safely between threads.
 final class ProgramCall implements Session.Call {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -28,7 +28,7 @@ final class ProgramCall implements Session.Call {
   private int attempts;
   private boolean open;
 
-  /// @param request without an id if it only reads
+  /// @param request has no request ID if the program is read-only
   ProgramCall(Session session, OneShotRequest request, Duration timeout) {
     this.session = session;
     this.traceparent = session.traceparent();
@@ -82,8 +82,8 @@ final class ProgramCall implements Session.Call {
 
   private void failed(Throwable thrown) {
     Failure failure = Failures.fromException(thrown);
-    // What the router itself has answered tells what became of the attempt; without its answer,
-    // nobody knows. One that lacks the service has answered, too.
+    // Without a response from the router, the attempt's outcome is unknown. `Unsupported` from a
+    // router that lacks the service counts as a response.
     boolean unanswered =
         !TransactionStreams.answered(thrown) && !(failure instanceof Failure.Unsupported);
     open |= request.hasRequestId() && RetryRules.leavesOpen(failure, unanswered);
@@ -114,7 +114,8 @@ final class ProgramCall implements Session.Call {
     end(conclusion(failure, false));
   }
 
-  /// That the last attempt has lost says nothing about an earlier one that was not answered.
+  /// A conflict in the last attempt does not rule out that an earlier, unacknowledged attempt
+  /// committed.
   private Failure conclusion(Failure last, boolean timedOut) {
     return open && last instanceof Failure.OfTransaction
         ? new Failure.Ambiguous(last.message())

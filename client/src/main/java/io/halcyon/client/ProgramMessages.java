@@ -13,13 +13,13 @@ import io.halcyon.rpc.FrameConfig;
 import java.util.List;
 import java.util.Optional;
 
-/// The protobuf form of programs. Keys are the user's.
+/// Converts programs and their results to and from protobuf messages, which contain user keys.
 final class ProgramMessages {
   private static final int DEPTH_MAX = 8;
 
   private ProgramMessages() {}
 
-  /// @param id empty for a program that only reads, whose outcome need not be remembered
+  /// @param id empty for a read-only program, whose outcome need not be recorded
   static OneShotRequest request(Program program, Optional<RequestId> id) {
     if (program.steps().isEmpty()) {
       throw Limits.invalid("a program needs at least one step");

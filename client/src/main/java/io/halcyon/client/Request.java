@@ -3,10 +3,10 @@ package io.halcyon.client;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.wire.OpKind;
 
-/// One operation ready to be sent, and how to read its answer. A write's body carries its request
-/// id, so sending the same body again is the same request.
+/// An encoded operation and the decoder of its response. A write's body includes its request ID, so
+/// resending the body is idempotent.
 ///
-/// @param decoder of the answer's body
+/// @param decoder decodes the response body
 record Request<T>(OpKind kind, byte[] body, Decoder<T> decoder) {
   @FunctionalInterface
   interface Decoder<T> {

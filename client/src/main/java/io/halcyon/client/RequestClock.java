@@ -5,13 +5,15 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.rpc.HlcExchange;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Dates request ids. Shards refuse an id that is older than the retry window by the cluster time,
-/// and that stays ahead of every wall clock for a while after all of them were set back. So this
-/// clock is never far behind the timestamps that routers send along with their answers.
+/// Supplies the creation time of request IDs.
+///
+/// Shards reject an ID that is older than the retry window in cluster time. If all wall clocks are
+/// set back, cluster time stays ahead of them for a while. This clock therefore never lags far
+/// behind the timestamps in the routers' responses.
 ///
 /// Thread-safe.
 final class RequestClock implements HlcExchange {
-  /// Timestamps are often a little ahead; the client's own clock is better then.
+  /// Cluster timestamps are often slightly ahead. Up to this lag, the client prefers its own clock.
   private static final long BEHIND_MAX_MILLIS = 60_000;
 
   private final AtomicLong heard = new AtomicLong();

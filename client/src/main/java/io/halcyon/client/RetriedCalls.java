@@ -8,13 +8,13 @@ import io.halcyon.proto.v1.RequestId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Blocking calls beside the pipeline, tried at one router after another until the timeout. A write
-/// keeps its request id. Thread-safe.
+/// Makes blocking unary calls outside the pipeline, and retries them on the routers in turn until
+/// the timeout. All attempts of a write share one request ID. Thread-safe.
 final class RetriedCalls {
   private final Session session;
   private final Duration timeout;
 
-  /// The router that has answered last.
+  /// The router of the last successful call.
   private final AtomicInteger preferred;
 
   RetriedCalls(Session session, Duration timeout) {
@@ -47,18 +47,18 @@ final class RetriedCalls {
     return write(method, request, Duration.ZERO);
   }
 
-  /// @param wait how long the router may wait on purpose
+  /// @param wait how long the router may block the request by design; added to the timeouts
   <Q, R> R write(UnaryMethod<Q, R> method, Q request, Duration wait) {
     return call(
         method, request, true, timeout.plus(wait), session.retry().attemptTimeout().plus(wait));
   }
 
-  /// Makes a call whose work grows with the data: one attempt may take all of the time.
+  /// Makes a call whose cost grows with the data, so one attempt may use the whole timeout.
   <Q, R> R bulk(UnaryMethod<Q, R> method, Q request, boolean writes) {
     return call(method, request, writes, timeout, timeout);
   }
 
-  /// @param attempt how long one router is waited for, if there is another
+  /// @param attempt the timeout of one attempt, if there is more than one router
   <Q, R> R call(
       UnaryMethod<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
     if (session.inLoop()) {
@@ -113,7 +113,7 @@ final class RetriedCalls {
 
   private static HalcyonException ended(Failure last, boolean open, boolean timedOut) {
     if (last instanceof Failure.WrongValue) {
-      return new HalcyonException(last); // the request's remembered outcome, of whichever attempt
+      return new HalcyonException(last); // the recorded outcome, which holds for all attempts
     }
     return new HalcyonException(
         open && last instanceof Failure.OfTransaction

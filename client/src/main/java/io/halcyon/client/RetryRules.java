@@ -2,12 +2,12 @@ package io.halcyon.client;
 
 import io.halcyon.core.failure.Failure;
 
-/// Decides what a failed attempt means for its call. Pure.
+/// Classifies the failure of an attempt for the retry loops. Stateless.
 final class RetryRules {
   private RetryRules() {}
 
-  /// Returns whether another attempt may succeed. Writes are always repeated under their request
-  /// id, so that even an ambiguous one may be.
+  /// Returns whether a retry may succeed. Writes are retried with the same request ID, so even an
+  /// ambiguous write is retryable.
   static boolean mayRetry(Failure failure) {
     return failure instanceof Failure.NotLeader
         || failure instanceof Failure.NotOwner
@@ -18,15 +18,15 @@ final class RetryRules {
         || failure instanceof Failure.Ambiguous;
   }
 
-  /// The same for a whole program, which is made again under its request id, also when the router
-  /// has given up its restarts.
+  /// Like [#mayRetry], for a program. A program is also retried, with the same request ID, after
+  /// the router has exhausted its own retries of a conflict.
   static boolean mayRetryProgram(Failure failure) {
     return mayRetry(failure)
         || failure instanceof Failure.MustRestart
         || failure instanceof Failure.Conflicted;
   }
 
-  /// Returns whether the failure speaks for turning to another router.
+  /// Returns whether the client should fail over to another router.
   static boolean blamesRouter(Failure failure) {
     return failure instanceof Failure.Unavailable
         || failure instanceof Failure.Blocked
@@ -36,16 +36,16 @@ final class RetryRules {
         || failure instanceof Failure.Ambiguous;
   }
 
-  /// Returns whether an attempt at a write leaves open what became of it.
+  /// Returns whether the outcome of a failed write attempt is unknown.
   static boolean leavesOpen(Failure failure, boolean sent) {
     return sent || failure instanceof Failure.Ambiguous || failure instanceof Failure.Internal;
   }
 
-  /// Returns what the caller is told when no further attempt is made.
+  /// Returns the failure to report to the caller after the last attempt.
   ///
   /// @param last the last attempt's failure
-  /// @param open whether an attempt at a write may have been applied
-  /// @param timedOut whether time, rather than the failure, is the reason to stop
+  /// @param open whether any attempt of a write may have been applied
+  /// @param timedOut whether the deadline, rather than the kind of failure, ended the retries
   static Failure conclusion(Failure last, boolean open, boolean timedOut) {
     if (last instanceof Failure.NotLeader
         || last instanceof Failure.NotOwner
@@ -66,7 +66,7 @@ final class RetryRules {
         || last instanceof Failure.WrongValue
         || last instanceof Failure.OutOfRange
         || last instanceof Failure.Corrupted) {
-      // An earlier attempt may have met another router, other rights, or another value.
+      // An earlier attempt may have succeeded on another router, or with other privileges or data.
       return open ? ambiguous(last) : last;
     }
     return last;

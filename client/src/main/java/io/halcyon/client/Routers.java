@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// The routers that a client knows, and the one it uses.
+/// The client's routers, and the one currently in use.
 ///
-/// All operations go to one router as long as it works, so that they share frames; the first that
-/// finds it failing moves all of them on. Thread-safe, lock-free.
+/// All pipelined operations go to one router, so that they share frames. The first operation that
+/// sees the router fail triggers the failover for all. Thread-safe and lock-free.
 final class Routers implements AutoCloseable {
 
-  /// A router and the connections to it, used in turn.
+  /// A router and its connections, which are used round-robin.
   static final class Link {
     private final int index;
     private final List<FrameConnection> connections;
@@ -40,7 +40,7 @@ final class Routers implements AutoCloseable {
   private final List<Link> links;
   private final AtomicInteger current;
 
-  /// @param first the router to begin with, so that clients spread
+  /// @param first the index of the initial router, which varies to spread clients across routers
   Routers(ClientConfig config, EventLoops loops, int first, HlcExchange hlc) {
     List<String> addresses = config.addresses();
     this.links =
@@ -66,9 +66,9 @@ final class Routers implements AutoCloseable {
     return links.get(current.get());
   }
 
-  /// Moves on from a router that has failed, to the next one that is connected, else to the next.
+  /// Fails over to the next connected router, or to the next router if none is connected.
   ///
-  /// @return whether the router now in use is another one, and connected
+  /// @return whether the current router now differs from `failed` and is connected
   boolean moveOn(Link failed) {
     if (current.get() == failed.index) {
       int next = (failed.index + 1) % links.size();

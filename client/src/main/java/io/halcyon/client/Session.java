@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// What all views of one client share: connections, request ids, the bound on calls under way, and
-/// the timers of calls that wait for their next attempt. Thread-safe.
+/// The state that all views of one client share: connections, request IDs, the limit on calls in
+/// flight, and retry timers. Thread-safe.
 final class Session implements AutoCloseable {
   static final Duration OVERLOAD_RETRY = Duration.ofMillis(20);
 
@@ -74,7 +74,8 @@ final class Session implements AutoCloseable {
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
     this.window = new CallWindow(WINDOW_PER_CONNECTION * config.connectionsPerRouter());
-    // With a second window waiting, calls that are answered together are replaced in one frame.
+    // Allow a second window of queued calls, so that calls that complete together are replaced in
+    // one frame.
     this.limit =
         new CallLimit(
             config.outstandingMax(),
@@ -102,7 +103,7 @@ final class Session implements AutoCloseable {
     return given == null ? TraceHeader.checked(traceparent.get()) : given;
   }
 
-  /// Returns a task for a thread of its own, which has the calling thread's trace context.
+  /// Wraps a task for a new thread, so that it inherits the calling thread's trace context.
   Runnable inCallersTrace(Runnable task) {
     String caller = traceparent();
     return () -> {
@@ -124,7 +125,8 @@ final class Session implements AutoCloseable {
     void abandon(Failure failure);
   }
 
-  /// @param encoder asked only if the call is taken; its `HalcyonException` is the call's failure
+  /// @param encoder invoked only if the call is admitted; a `HalcyonException` from it fails the
+  ///   call
   <T> CompletableFuture<T> submit(Supplier<Request<T>> encoder, Duration timeout) {
     HalcyonException refused = enter();
     if (refused != null) {
@@ -154,7 +156,8 @@ final class Session implements AutoCloseable {
     return call.future();
   }
 
-  /// Counts a call until it has [#ended], or returns why it is not taken.
+  /// Admits a call and counts it until [#ended]. Returns the rejection, or null if the call is
+  /// admitted.
   private @Nullable HalcyonException enter() {
     if (closed.get()) {
       return new HalcyonException(CLOSED);
@@ -162,12 +165,12 @@ final class Session implements AutoCloseable {
     return limit.enter() ? null : tooMany;
   }
 
-  /// A call is over.
+  /// Records that an admitted call has completed.
   void ended() {
     limit.leave();
   }
 
-  /// Lets a call make its next attempt after a pause.
+  /// Schedules a call's next attempt after a backoff.
   void later(Call call, long pauseNanos) {
     pausing.add(call);
     try {
@@ -246,9 +249,9 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /// Waits.
+  /// Sleeps for `nanos`.
   ///
-  /// @return false if the client was closed, or the thread interrupted, meanwhile
+  /// @return false if the client was closed or the thread was interrupted
   boolean pause(long nanos) {
     try {
       return !closing.await(nanos, TimeUnit.NANOSECONDS);
@@ -262,7 +265,7 @@ final class Session implements AutoCloseable {
     return closed.get();
   }
 
-  /// Returns whether the calling thread is one that answers arrive on.
+  /// Returns whether the calling thread is one of the client's event loops.
   boolean inLoop() {
     return loops.inLoop();
   }
@@ -271,14 +274,14 @@ final class Session implements AutoCloseable {
     return SystemClock.INSTANCE.monotonicNanos();
   }
 
-  /// Returns a duration with a random half of it taken off.
+  /// Returns a random duration between half of `nanos` and `nanos`.
   long jittered(long nanos) {
     synchronized (random) {
       return nanos - random.nextLong(nanos / 2 + 1);
     }
   }
 
-  /// Returns a router for a watch or a transaction to begin with: any, so that they spread.
+  /// Returns a random router index, to spread streams and transactions across routers.
   int anyRouter() {
     synchronized (random) {
       return random.nextInt(config.addresses().size());
@@ -319,7 +322,7 @@ final class Session implements AutoCloseable {
   @Override
   public void close() {
     if (closeBegun.compareAndSet(false, true)) {
-      // The revocations need the connections, and the event loop to be free.
+      // The revocations need open connections and an event loop that is not blocked.
       Duration wait = inLoop() ? Duration.ZERO : CLOSE_WAIT;
       renewedLeases.forEach(Lease::clientCloses);
       renewers.awaitEnd(wait);

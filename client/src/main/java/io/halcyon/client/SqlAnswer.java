@@ -9,8 +9,8 @@ import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import org.jspecify.annotations.Nullable;
 
-/// What one request of a session is answered. Owned by the session's thread; {@link #cancel} by
-/// any.
+/// The responses to one request of a SQL session. Only the session's thread may use it, but any
+/// thread may call {@link #cancel}.
 final class SqlAnswer {
   private static final String QUERY_CANCELED = "57014";
   private static final String COMPLETION_UNKNOWN = "40003";
@@ -19,7 +19,7 @@ final class SqlAnswer {
   private final SqlStream stream;
   private final long id;
 
-  /// Whether something may have been changed without our hearing of it, if the stream breaks.
+  /// Whether the request may have committed a change. If so, a broken stream is ambiguous.
   private boolean mayChange;
 
   private final String sql;
@@ -28,7 +28,7 @@ final class SqlAnswer {
   /// Whether the request was canceled at its deadline.
   private boolean timedOut;
 
-  /// The session's count when the request was sent.
+  /// The value of [SqlSession#commits] when the request was sent.
   private final long commitsBefore;
 
   private boolean abandoned;
@@ -54,11 +54,12 @@ final class SqlAnswer {
     deadline = other;
   }
 
-  /// Returns the next message that is not the session's own affair; null at the end.
+  /// Returns the next result message, or null at the end. Handles settings, notices and other
+  /// control messages internally.
   ///
-  /// @throws SqlException at the end, if the request has failed
-  /// @throws HalcyonException if the session has broken or the deadline has passed: `Ambiguous` if
-  ///   something may have been written
+  /// @throws SqlException at the end, if the request failed
+  /// @throws HalcyonException if the session broke or the deadline expired; with `Ambiguous` if the
+  ///   request may have written
   @Nullable SqlResponse next() {
     while (!over) {
       SqlResponse response = take();
@@ -66,7 +67,7 @@ final class SqlAnswer {
         case SETTING -> session.set(response.getSetting());
         case NOTICE -> session.notice(response.getNotice());
         case MAY_WRITE -> {
-          // After the deadline the cancel is the answer.
+          // After the deadline, do not permit the write: the request has been canceled.
           if (!timedOut) {
             mayChange = true;
             send(SqlRequest.newBuilder().setMayWrite(response.getMayWrite()));
@@ -92,7 +93,7 @@ final class SqlAnswer {
     return null;
   }
 
-  /// Reports the effect of the client's own cancel as the timeout that it is.
+  /// Converts an error caused by the client's own cancellation at the deadline into a timeout.
   private RuntimeException explained(SqlException error) {
     boolean canceled = error.sqlState().equals(QUERY_CANCELED);
     if (!timedOut || abandoned || !(canceled || error.sqlState().equals(COMPLETION_UNKNOWN))) {
@@ -112,8 +113,8 @@ final class SqlAnswer {
         : exceeded;
   }
 
-  /// Waits for the next item. At the deadline it cancels the request and waits a little for the
-  /// outcome, which tells whether a write was committed.
+  /// Waits for the next item. At the deadline, cancels the request and waits a grace period for the
+  /// outcome, which shows whether a write committed.
   private SqlStream.Item awaitItem() throws InterruptedException {
     if (!timedOut) {
       long left = deadline.leftNanos();
@@ -136,7 +137,7 @@ final class SqlAnswer {
     cancel();
   }
 
-  /// Waits until the stream takes more data; returns false if the deadline came first.
+  /// Waits until the stream accepts more data. Returns false if the deadline expired first.
   boolean awaitCapacity() {
     try {
       long left = deadline.leftNanos();
@@ -196,14 +197,15 @@ final class SqlAnswer {
     return over;
   }
 
-  /// Makes the request fail, soon, if it is under way.
+  /// Requests cancellation of the request if it is still running.
   void cancel() {
-    // If the stream has ended, the next item says how; failing here would hide a possible write.
+    // If the stream has ended, the next item reports why. Throwing here would hide a possible
+    // write.
     stream.offer(
         SqlRequest.newBuilder().setId(id).setCancel(SqlCancel.newBuilder().setOf(id)).build());
   }
 
-  /// Gives up what is not over.
+  /// Cancels an unfinished request and discards its remaining responses.
   void abandon() {
     if (!over) {
       abandoned = true;
@@ -214,7 +216,8 @@ final class SqlAnswer {
           response = next();
         }
       } catch (SqlException cancelled) {
-        // As was asked for. Whatever else it may be, nobody waits for it any more.
+        // Usually the requested cancellation. The caller has abandoned the result, so other errors
+        // are ignored too.
         return;
       }
     }

@@ -15,7 +15,8 @@ final class SqlDeadline {
 
   static final SqlDeadline NONE = new SqlDeadline(Scope.NONE, Duration.ZERO, 0);
 
-  /// For the outcome of a statement that was canceled at its deadline, and for the rollback.
+  /// The time allowed for the outcome of a statement that was canceled at its deadline, and for the
+  /// rollback.
   static final SqlDeadline GRACE = eachWait(Duration.ofSeconds(2));
 
   private final Scope scope;
@@ -33,7 +34,7 @@ final class SqlDeadline {
     return new SqlDeadline(Scope.EACH_WAIT, timeout, 0);
   }
 
-  /// Returns the deadline of a whole call that begins now. One that has begun stays as it is.
+  /// Starts the deadline of a whole call now. A deadline that has already started is unchanged.
   SqlDeadline started() {
     return scope == Scope.EACH_WAIT
         ? new SqlDeadline(

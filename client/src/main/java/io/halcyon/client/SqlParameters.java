@@ -18,7 +18,7 @@ import java.util.StringJoiner;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Java's values as parameters of statements.
+/// Converts Java values to statement parameters.
 final class SqlParameters {
   private static final int BOOL = 16;
   private static final int BYTEA = 17;
@@ -35,12 +35,12 @@ final class SqlParameters {
   private static final int NUMERIC = 1700;
   private static final int UUID_OID = 2950;
 
-  /// The type is found by where the parameter stands.
+  /// The router infers the type from the parameter's context.
   private static final int ANY = 0;
 
   private SqlParameters() {}
 
-  /// @throws IllegalArgumentException if there is no type for it
+  /// @throws IllegalArgumentException if the value's class has no SQL type
   static SqlParameter of(@Nullable Object value) {
     if (value == null) {
       return SqlParameter.getDefaultInstance();
@@ -119,7 +119,8 @@ final class SqlParameters {
         "no SQL type for a parameter of " + time.getClass().getName());
   }
 
-  /// Returns an array as PostgreSQL writes it; its type is found by where it stands.
+  /// Returns an array literal in PostgreSQL's text format. The router infers its type from the
+  /// context.
   private static String array(Collection<?> elements) {
     StringJoiner text = new StringJoiner(",", "{", "}");
     for (Object element : elements) {

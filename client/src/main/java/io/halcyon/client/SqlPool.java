@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class SqlPool {
   private static final int IDLE_MAX = 64;
 
-  /// The last used first.
+  /// Ordered from most to least recently used.
   private final BlockingDeque<SqlSession> idle = new LinkedBlockingDeque<>(IDLE_MAX);
 
   /// Returns a session that was opened with these options; null if none is idle.
@@ -26,7 +26,7 @@ final class SqlPool {
     return null;
   }
 
-  /// A session on an aged connection is replaced, so that added routers get their share.
+  /// A session on a connection past its maximum age is replaced, so that new routers receive load.
   private static boolean isUsable(SqlSession known, SqlDeadline deadline) {
     if (known.isClosed() || known.hasAged()) {
       return false;

@@ -3,7 +3,7 @@ package io.halcyon.client;
 import java.util.Locale;
 import java.util.Set;
 
-/// What the client can tell about a SQL text from its first keywords, without parsing it.
+/// Classifies a SQL string by its first keywords, without parsing it.
 final class SqlText {
   private static final Set<String> CONTINUE_A_TRANSACTION =
       Set.of("COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE");
@@ -17,7 +17,7 @@ final class SqlText {
     skipEmptyStatements();
   }
 
-  /// Returns whether the text has a meaning only in a transaction that an earlier text began.
+  /// Returns whether the string is meaningful only in a transaction that an earlier request began.
   static boolean needsOpenTransaction(String sql) {
     SqlText text = new SqlText(sql);
     String first = text.nextWord();
@@ -26,7 +26,7 @@ final class SqlText {
     }
     String second = text.nextWord();
     String subject = SCOPES.contains(second) ? text.nextWord() : second;
-    // These hold for the statements that follow in the same text, if there are any.
+    // These statements also apply to later statements of the same string, if there are any.
     return (subject.equals("TRANSACTION") || subject.equals("CONSTRAINTS"))
         && text.isLastStatement();
   }

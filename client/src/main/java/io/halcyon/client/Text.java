@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.HalcyonException;
 import java.nio.charset.StandardCharsets;
 
-/// Encodes text as UTF-8. Java and protobuf would write `?` for an unpaired surrogate, so that
-/// different keys became the same; such text is refused.
+/// Encodes text as UTF-8 and rejects unpaired surrogates. Java and protobuf would encode them as
+/// `?`, so different keys could collide.
 final class Text {
   private static final String CHARACTER_NOT_IN_REPERTOIRE = "22021";
 
@@ -33,9 +33,9 @@ final class Text {
     return text;
   }
 
-  /// Returns text that is to be sent as SQL, where NUL is not allowed either.
+  /// Validates and returns text that is sent as SQL, where NUL is also invalid.
   ///
-  /// @param place names the text in the error
+  /// @param place describes the text in the error message
   /// @throws SqlException 22021 if the text has a NUL or an unpaired surrogate
   static String forSql(String text, String place) {
     int nul = text.indexOf(0);
@@ -52,7 +52,7 @@ final class Text {
     return "U+%04X at index %d".formatted((int) text.charAt(at), at);
   }
 
-  /// Returns the index of the first one; -1 if there is none.
+  /// Returns the index of the first unpaired surrogate, or -1 if there is none.
   private static int unpairedSurrogate(String text) {
     for (int at = 0; at < text.length(); at++) {
       if (Character.isSurrogate(text.charAt(at))) {

@@ -10,22 +10,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// One call of {@link HalcyonClient#transact}: its attempts, until one has taken effect.
+/// The retry loop of one call of {@link HalcyonClient#transact}.
 ///
-/// All attempts have the same request id and, from the first commit on, the same anchor, so at most
-/// one of them takes effect. Each commits with its number as the remembered answer: when a later
-/// attempt or the status tells that the request has taken effect, the number tells which attempt's
-/// result is the true one.
+/// All attempts share one request ID and, from the first ambiguous commit on, one anchor, so at
+/// most one attempt commits. Each attempt stores its number with its commit. When a later attempt
+/// or a status lookup finds that the request committed, that number selects the result to return.
 ///
-/// | an attempt ends with | what is done |
+/// | Outcome of an attempt | Action |
 /// |---|---|
-/// | committed | the result of the attempt that committed |
-/// | `MustRestart` | restart in the same session; but for the first time, after a pause |
-/// | lost for good, overloaded, router lost before the commit | begin again, at another router if it is lost |
-/// | commit ambiguous | ask for the status until it is told; if undecided begin again, which cannot take effect twice |
-/// | any other failure or exception | roll back, throw |
+/// | committed | return the result of the attempt that committed |
+/// | `MustRestart` | restart in the same session, with backoff except after the first attempt |
+/// | aborted by a conflict, or overloaded | begin again |
+/// | router failed before the commit | begin again on another router |
+/// | ambiguous commit | retry the status lookup until it succeeds; begin again if undecided |
+/// | any other failure or exception | roll back and throw |
 ///
-/// Owned by the calling thread.
+/// Only the calling thread uses an instance.
 final class TransactRun<T> {
   private final Session session;
   private final AsyncClient client;
@@ -55,7 +55,7 @@ final class TransactRun<T> {
     this.router = session.anyRouter();
   }
 
-  /// What an attempt came to: a result, or why another may be made.
+  /// The outcome of an attempt: a result, or a retryable failure.
   private sealed interface Ending<T> {
     record Done<T>(T result) implements Ending<T> {}
 
@@ -73,7 +73,8 @@ final class TransactRun<T> {
     }
   }
 
-  /// After an ambiguous commit the body is not run again before it is known whether it must be.
+  /// After an ambiguous commit, looks up the status first, and runs the body again only if no
+  /// attempt has committed.
   private Ending<T> statusThenSession() {
     Optional<CommitOutcome.Committed> committed;
     try {
@@ -85,7 +86,7 @@ final class TransactRun<T> {
     return committed.isPresent() ? resultOf(committed.orElseThrow()) : session();
   }
 
-  /// Makes attempts in one session, until one is done or the session is.
+  /// Makes attempts in one session, until one commits or the session cannot be restarted.
   private Ending<T> session() {
     if (session.isClosed()) {
       return lost(new HalcyonException(new Failure.Unavailable("the client is closed")));
@@ -98,7 +99,8 @@ final class TransactRun<T> {
             || !(lost.why() instanceof Failure.MustRestart restart)) {
           return attempt;
         }
-        // The second attempt locks what the first has lost, and may hold those locks already.
+        // The first retry needs no backoff: it locks the conflicting keys, and may already hold
+        // those locks.
         pauseOrGiveUp(restart, attempts == 1 ? 0 : nextPauseNanos());
         try {
           txn.restart();
@@ -129,7 +131,7 @@ final class TransactRun<T> {
     try {
       outcome = txn.tryCommit(ByteBuffer.allocate(Integer.BYTES).putInt(attempts).array());
     } catch (HalcyonException e) {
-      // The session was broken before the commit could be said.
+      // The session broke before the commit was sent.
       results.remove(attempts);
       return lost(e);
     }
@@ -147,8 +149,8 @@ final class TransactRun<T> {
     return unknown((CommitOutcome.Ambiguous) outcome);
   }
 
-  /// A commit that neither locked nor wrote has no anchor and is not remembered: it took no effect
-  /// that could be asked for.
+  /// Handles an ambiguous commit. A transaction that neither locked nor wrote has no anchor and no
+  /// recorded outcome. It had no effect, so it is retried without a status lookup.
   private Ending<T> unknown(CommitOutcome.Ambiguous ambiguous) {
     moveOn();
     if (ambiguous.anchor().isEmpty()) {
@@ -159,7 +161,7 @@ final class TransactRun<T> {
     return new Ending.Lost<>(new Failure.Ambiguous(ambiguous.detail()));
   }
 
-  /// Returns the result of the attempt that has taken effect, whose number was remembered.
+  /// Returns the result of the attempt whose number was stored with the commit.
   private Ending<T> resultOf(CommitOutcome.Committed committed) {
     byte[] answer = committed.answer();
     int winner = answer.length == Integer.BYTES ? ByteBuffer.wrap(answer).getInt() : 0;
@@ -172,7 +174,7 @@ final class TransactRun<T> {
     return result;
   }
 
-  /// @throws HalcyonException if no other attempt can mend it
+  /// @throws HalcyonException if the failure is not retryable
   private Ending<T> lost(HalcyonException thrown) {
     Failure failure = thrown.failure();
     if (!prepareRetry(failure)) {
@@ -181,7 +183,7 @@ final class TransactRun<T> {
     return new Ending.Lost<>(failure);
   }
 
-  /// Returns whether another attempt may succeed, and turns to the next router if this one failed.
+  /// Returns whether a retry may succeed, and fails over to the next router if this one failed.
   private boolean prepareRetry(Failure failure) {
     if (failure instanceof Failure.NotLeader
         || failure instanceof Failure.Unavailable
@@ -191,7 +193,7 @@ final class TransactRun<T> {
       return !session.isClosed();
     }
     if (failure instanceof Failure.Ambiguous) {
-      // Of a single statement: nothing was committed, so the whole may be said again.
+      // Only a statement was ambiguous. Nothing has committed, so the transaction can be retried.
       moveOn();
       return true;
     }
@@ -232,7 +234,7 @@ final class TransactRun<T> {
         : new HalcyonException(new Failure.Ambiguous(last.message()));
   }
 
-  /// A silent router must not use up the time in which another could tell.
+  /// Limits a status lookup, so that an unresponsive router leaves time to try another.
   private Duration askingTime() {
     Duration left = remaining();
     Duration attempt = session.retry().attemptTimeout();

@@ -18,7 +18,8 @@ import io.halcyon.rpc.Failures;
 import java.util.List;
 import java.util.Optional;
 
-/// The protobuf form of what is said in transactions. Keys are the user's.
+/// Converts transaction requests and responses to and from protobuf messages, which contain user
+/// keys.
 final class TxnMessages {
   private TxnMessages() {}
 

@@ -10,10 +10,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One call's stream of responses as a blocking source of messages. Its queue is bounded by flow
-/// control: another message is asked for when one is taken.
+/// A blocking reader of one call's response stream. Flow control bounds its queue: it requests
+/// another message only when the caller takes one.
 ///
-/// {@link #next} is for one thread; {@link #close} for any.
+/// Only one thread may call {@link #next}. Any thread may call {@link #close}.
 public final class ResponseStream<Q, A> implements AutoCloseable {
   private static final int WINDOW = 8;
 
@@ -30,9 +30,9 @@ public final class ResponseStream<Q, A> implements AutoCloseable {
 
   ResponseStream() {}
 
-  /// Waits for the next item.
+  /// Waits up to `patience` for the next item.
   ///
-  /// @return null when none came in time
+  /// @return null if the wait timed out
   public @Nullable Item<A> next(Duration patience) throws InterruptedException {
     Item<A> item = items.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
     ClientCallStreamObserver<Q> current = call;
@@ -42,7 +42,7 @@ public final class ResponseStream<Q, A> implements AutoCloseable {
     return item;
   }
 
-  /// Cancels the stream, and lets a waiting {@link #next} end.
+  /// Cancels the stream and unblocks {@link #next}.
   @Override
   public void close() {
     closed = true;

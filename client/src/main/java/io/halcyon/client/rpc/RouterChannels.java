@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/// One channel per router for the calls beside the pipeline, made when first needed. Thread-safe.
+/// One lazily created gRPC channel per router, for calls outside the pipeline. Thread-safe.
 public final class RouterChannels implements AutoCloseable {
   private final List<String> addresses;
   private final EventLoops loops;
@@ -41,8 +41,8 @@ public final class RouterChannels implements AutoCloseable {
     return channels.get(router);
   }
 
-  /// Returns a number that grows whenever the connection to a router takes no more calls: it has
-  /// reached its age, or broken.
+  /// Returns a counter that increases whenever the connection to a router stops accepting calls,
+  /// because it broke or reached its maximum age.
   int generation(int router) {
     return generations.get(router);
   }

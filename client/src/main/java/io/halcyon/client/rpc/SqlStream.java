@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One session of SQL as a blocking source of messages. Its queue is bounded by flow control:
-/// another message is asked for when one is taken, so that a slow reader slows the query down.
+/// The stream of one SQL session, with blocking reads. Flow control bounds its queue: it requests
+/// another message only when the caller takes one. A slow reader thus applies backpressure to the
+/// query.
 ///
-/// {@link #next} and {@link #awaitReady} are for one thread; the others for any.
+/// Only one thread may call {@link #next} and {@link #awaitReady}. The other methods are
+/// thread-safe.
 public final class SqlStream implements AutoCloseable {
   private static final int WINDOW = 8;
 
@@ -25,7 +27,7 @@ public final class SqlStream implements AutoCloseable {
   public sealed interface Item {
     record Message(SqlResponse response) implements Item {}
 
-    /// @param orderly whether the router has answered all that it had begun
+    /// @param orderly whether the router completed every request that it had started
     record Ended(Failure failure, boolean orderly) implements Item {}
   }
 
@@ -44,14 +46,15 @@ public final class SqlStream implements AutoCloseable {
     this.aged = aged;
   }
 
-  /// Returns whether its connection takes no new calls: the router wants clients to connect anew.
+  /// Returns whether the stream's connection no longer accepts new calls, for example because the
+  /// router asked the client to reconnect.
   public boolean hasAged() {
     return aged.getAsBoolean();
   }
 
-  /// Sends a request; returns at once.
+  /// Sends a request without blocking.
   ///
-  /// @throws HalcyonException if the stream has ended: nothing was sent
+  /// @throws HalcyonException if the stream has ended, in which case nothing was sent
   public void send(SqlRequest request) {
     synchronized (lock) {
       Failure why = ended;
@@ -95,10 +98,10 @@ public final class SqlStream implements AutoCloseable {
     }
   }
 
-  /// Waits for the next item; after the end always the end.
+  /// Waits for the next item. Once the stream has ended, every call returns the end item.
   ///
-  /// @param timeoutNanos `Long.MAX_VALUE` for none
-  /// @return null if none came in time
+  /// @param timeoutNanos `Long.MAX_VALUE` for no timeout
+  /// @return null if the wait timed out
   public @Nullable Item next(long timeoutNanos) throws InterruptedException {
     Item item =
         timeoutNanos == Long.MAX_VALUE
@@ -116,12 +119,12 @@ public final class SqlStream implements AutoCloseable {
     return item;
   }
 
-  /// Returns whether something is there to be taken without waiting.
+  /// Returns whether an item is available without waiting.
   public boolean hasNext() {
     return !items.isEmpty();
   }
 
-  /// Breaks the stream: what is under way is cancelled and rolled back. Any number of times.
+  /// Cancels the stream. The router cancels the running statement and rolls back. Idempotent.
   @Override
   public void close() {
     ClientCallStreamObserver<SqlRequest> current;

@@ -3,7 +3,7 @@ package io.halcyon.client.rpc;
 import io.grpc.ManagedChannel;
 import io.halcyon.proto.v1.SqlGrpc;
 
-/// Opens sessions of SQL. Thread-safe.
+/// Opens SQL sessions. Thread-safe.
 public final class SqlStreams {
   private final RouterChannels channels;
 
@@ -20,7 +20,7 @@ public final class SqlStreams {
     int generation = channels.generation(router);
     SqlStream stream = new SqlStream(() -> channels.generation(router) != generation);
     ManagedChannel channel = channels.channel(router);
-    channel.resetConnectBackoff(); // the pause between attempts is the caller's
+    channel.resetConnectBackoff(); // the caller applies its own backoff
     SqlGrpc.newStub(channel).session(stream.observer());
     return stream;
   }

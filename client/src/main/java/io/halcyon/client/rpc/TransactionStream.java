@@ -18,12 +18,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// One session of transactions: requests in order, each with a future of its answer.
+/// The stream of one transaction session. It sends requests in order, and returns a future for each
+/// response.
 ///
-/// When the stream ends, whatever is unanswered fails with why. Futures complete on the event loop.
-/// Thread-safe.
+/// When the stream ends, all pending futures fail with the cause. Futures complete on the event
+/// loop. Thread-safe.
 public final class TransactionStream implements AutoCloseable {
-  /// Most unanswered requests: a caller that does not wait is stopped before it fills the memory.
+  /// The maximum number of requests in flight, which bounds the memory of a caller that never
+  /// waits.
   static final int UNANSWERED_MAX = 1_000;
 
   static final Failure ENDED = new Failure.Unavailable("the router ended the session");
@@ -68,7 +70,7 @@ public final class TransactionStream implements AutoCloseable {
     }
   }
 
-  /// Breaks the stream, which rolls back what was not committed; any number of times.
+  /// Cancels the stream, which rolls back uncommitted work. Idempotent.
   public void cancel(Failure why) {
     ClientCallStreamObserver<TxnRequest> current;
     synchronized (lock) {
@@ -141,12 +143,13 @@ public final class TransactionStream implements AutoCloseable {
     left.forEach(each -> each.answer.completeExceptionally(new HalcyonException(why)));
   }
 
-  /// A server without the service is told apart from one that refuses a single thing.
+  /// Converts a gRPC error, distinguishing a router that lacks the service from one that rejects a
+  /// single request.
   static Failure failure(Throwable thrown) {
     return failure(thrown, "transactions");
   }
 
-  /// @param service what the service serves
+  /// @param service describes the service in the error message
   static Failure failure(Throwable thrown, String service) {
     if (thrown instanceof StatusRuntimeException e
         && e.getStatus().getCode() == Status.Code.UNIMPLEMENTED

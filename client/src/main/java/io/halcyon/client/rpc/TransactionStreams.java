@@ -14,7 +14,7 @@ import io.halcyon.rpc.trace.TraceHeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Opens sessions of transactions, runs programs, and asks for the status of requests. Thread-safe.
+/// Opens transaction sessions, runs programs, and looks up the status of requests. Thread-safe.
 public final class TransactionStreams {
   private final RouterChannels channels;
 
@@ -33,7 +33,7 @@ public final class TransactionStreams {
     return stream;
   }
 
-  /// Asks a router what became of a request; the future fails with a {@link HalcyonException}.
+  /// Looks up a request's outcome at a router. The future fails with a {@link HalcyonException}.
   public CompletableFuture<TxnStatusResponse> status(
       int router, TxnStatusRequest request, long timeoutMillis) {
     Answered<TxnStatusResponse> answered = new Answered<>();
@@ -51,8 +51,8 @@ public final class TransactionStreams {
     return answered.future;
   }
 
-  /// Returns whether it was the router that has told of a failure, rather than the connection to it
-  /// that was lost or too slow.
+  /// Returns whether the router itself reported the failure, as opposed to a broken connection or a
+  /// client-side timeout.
   public static boolean answered(Throwable failed) {
     return failed.getCause() instanceof StatusRuntimeException status
         && status.getTrailers() != null
@@ -64,7 +64,7 @@ public final class TransactionStreams {
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
   }
 
-  /// The one answer of a call.
+  /// Completes a future with the response of a unary call.
   private static final class Answered<R> implements StreamObserver<R> {
     private final CompletableFuture<R> future = new CompletableFuture<>();
 
@@ -86,7 +86,7 @@ public final class TransactionStreams {
 
   private ManagedChannel ready(int router) {
     ManagedChannel channel = channels.channel(router);
-    channel.resetConnectBackoff(); // the pause between attempts is the caller's
+    channel.resetConnectBackoff(); // the caller applies its own backoff
     return channel;
   }
 }

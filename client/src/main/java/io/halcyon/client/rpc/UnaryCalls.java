@@ -16,14 +16,14 @@ public final class UnaryCalls {
     this.channels = channels;
   }
 
-  /// Calls a router.
+  /// Makes one blocking call to a router.
   ///
-  /// @throws HalcyonException of which [TransactionStreams#answered] tells whether the router sent
-  ///   it
+  /// @throws HalcyonException if the call fails; [TransactionStreams#answered] returns whether the
+  ///   router reported the failure
   public <Q, R> R call(
       int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
     ManagedChannel channel = channels.channel(router);
-    channel.resetConnectBackoff(); // the pause between attempts is the caller's
+    channel.resetConnectBackoff(); // the caller applies its own backoff
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
     try {
       return ClientCalls.blockingUnaryCall(

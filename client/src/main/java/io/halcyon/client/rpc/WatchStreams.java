@@ -55,7 +55,7 @@ public final class WatchStreams {
 
   private ManagedChannel channel(int router) {
     ManagedChannel channel = channels.channel(router);
-    channel.resetConnectBackoff(); // the pause between attempts is the caller's
+    channel.resetConnectBackoff(); // the caller applies its own backoff
     return channel;
   }
 }

@@ -1,5 +1,5 @@
-/// The client's gRPC calls beside the pipeline: watch streams and sessions of transactions.
-/// Internal to the client library.
+/// The client's gRPC calls outside the pipeline: unary calls, watch and feed streams, and
+/// transaction and SQL sessions. Internal to the client library.
 @NullMarked
 package io.halcyon.client.rpc;
 
