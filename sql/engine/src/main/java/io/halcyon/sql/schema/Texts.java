@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class Texts {
   /// A string or a quoted name, which are skipped, or what the printer makes of {@link #sequence}.
   private static final Pattern PRINTED_RELATION =
-      Pattern.compile("'[^']*+'|\"[^\"]*+\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+      Pattern.compile("'[^']*+'|\"[^\"]*+\"|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private static final Pattern SERIAL =
       Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");

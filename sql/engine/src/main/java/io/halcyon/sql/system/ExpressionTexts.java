@@ -26,7 +26,7 @@ final class ExpressionTexts {
   /// A literal, in which nothing is meant, or a sequence as the catalog or the printer names it.
   private static final Pattern SEQUENCE =
       Pattern.compile(
-          "'[^']*'|\"[^\"]*\"|\\b(\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+          "'[^']*'|\"[^\"]*\"|\\b(1?\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private ExpressionTexts() {}
 

@@ -23,11 +23,11 @@ public final class Dependencies {
 
   /// A string or a quoted name, which are skipped, or a relation as an expression names it.
   private static final Pattern RELATION =
-      Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\b(\\d{1,9})(?=::(?:pg_catalog\\.)?regclass)");
+      Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\b(1?\\d{1,9})(?=::(?:pg_catalog\\.)?regclass)");
 
   /// A string, in which nothing is meant, or a {@link #mention}.
   private static final Pattern MENTION =
-      Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+      Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private final CatalogSnapshot catalog;
 
