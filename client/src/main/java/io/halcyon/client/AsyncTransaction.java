@@ -27,16 +27,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction whose statements return futures. {@link Transaction} is the blocking equivalent.
 ///
 /// The router executes statements in call order. The caller may send a statement before earlier
 /// ones have completed. If a statement exceeds the client's timeout, the client closes the session,
-/// which rolls the transaction back. A commit that times out is ambiguous. A commit fails if the
-/// router rejected an earlier write. A write that the client rejects before sending it fails only
-/// its own future. {@link TransactionContext} describes the other failures.
+/// which rolls the transaction back. A commit that times out is ambiguous. A commit fails if an
+/// earlier write has failed. {@link TransactionContext} describes the other failures.
 ///
 /// Futures complete on the client's event loop. Thread-safe.
 public final class AsyncTransaction {
@@ -46,6 +48,10 @@ public final class AsyncTransaction {
   private final RequestId request;
   private final AnchorChoice anchor;
   private final Duration timeout;
+
+  /// Why the first write was not sent. The router never sees such a write, so it cannot refuse the
+  /// commit.
+  private final AtomicReference<@Nullable Failure> unsentWrite = new AtomicReference<>();
 
   AsyncTransaction(
       Session session,
@@ -234,6 +240,11 @@ public final class AsyncTransaction {
   /// @param answer stored with the commit and returned to any retry of the same request; at most 64
   ///   KiB
   public CompletableFuture<CommitOutcome> commit(byte[] answer) {
+    Failure unsent = unsentWrite.get();
+    if (unsent != null) {
+      abandon();
+      return CompletableFuture.completedFuture(new CommitOutcome.Failed(unsent));
+    }
     TxnCommit.Builder commit =
         TxnCommit.newBuilder()
             .setAnswer(ByteString.copyFrom(answer))
@@ -300,6 +311,7 @@ public final class AsyncTransaction {
   /// Starts a new attempt after `MustRestart`, keeping the locks of the previous attempt. The
   /// caller must then execute the statements again.
   public CompletableFuture<Void> restart() {
+    unsentWrite.set(null);
     return said(() -> TxnRequest.newBuilder().setRestart(TxnRestart.getDefaultInstance()))
         .thenAccept(answer -> {
           expect(answer, TxnResponse.KindCase.BEGUN);
@@ -324,8 +336,14 @@ public final class AsyncTransaction {
     stream.close();
   }
 
+  /// Notes that a failure was thrown to a blocking caller, which decides whether to go on.
+  void thrown(Failure failure) {
+    unsentWrite.updateAndGet(unsent -> failure.equals(unsent) ? null : unsent);
+  }
+
   private CompletableFuture<Void> done(Supplier<TxnRequest.Builder> encoder) {
-    return said(encoder).thenAccept(answer -> expect(answer, TxnResponse.KindCase.DONE));
+    return said(encoder, failure -> unsentWrite.compareAndSet(null, failure))
+        .thenAccept(answer -> expect(answer, TxnResponse.KindCase.DONE));
   }
 
   private static void expect(TxnResponse answer, TxnResponse.KindCase kind) {
@@ -341,10 +359,17 @@ public final class AsyncTransaction {
 
   /// Sends a statement. The future fails if the router responds with a failure.
   private CompletableFuture<TxnResponse> said(Supplier<TxnRequest.Builder> encoder) {
+    return said(encoder, ignored -> {});
+  }
+
+  /// @param unsent is told why the statement was not sent
+  private CompletableFuture<TxnResponse> said(
+      Supplier<TxnRequest.Builder> encoder, Consumer<Failure> unsent) {
     CompletableFuture<TxnResponse> answered;
     try {
       answered = answered(encoder.get());
     } catch (HalcyonException e) {
+      unsent.accept(e.failure());
       return CompletableFuture.failedFuture(e);
     }
     return answered.thenApply(answer ->

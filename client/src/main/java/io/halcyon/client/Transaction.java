@@ -150,6 +150,9 @@ public final class Transaction implements TransactionContext, AutoCloseable {
   private <T> T answer(CompletableFuture<T> statement) {
     try {
       return client.awaitRead(statement);
+    } catch (HalcyonException e) {
+      async.thrown(e.failure());
+      throw e;
     } finally {
       if (statement.isCancelled()) {
         async.abandon();

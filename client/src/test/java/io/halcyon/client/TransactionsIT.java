@@ -378,6 +378,32 @@ class TransactionsIT {
   }
 
   @Test
+  void anAsynchronousWriteThatTheClientRejectsFailsTheCommit() throws Exception {
+    AsyncTransaction txn =
+        client.async().begin(TransactionOptions.DEFAULT).get(20, TimeUnit.SECONDS);
+    var _ = txn.put(bytes("debit"), bytes("v"));
+    var _ = txn.put(bytes("credit"), new byte[2 << 20]);
+
+    assertThat(txn.commit(new byte[0]).get(20, TimeUnit.SECONDS))
+        .isInstanceOfSatisfying(
+            CommitOutcome.Failed.class,
+            failed -> assertThat(failed.failure()).isInstanceOf(Failure.Invalid.class));
+    assertThat(cluster.snapshot()).isEmpty();
+  }
+
+  @Test
+  void aBlockingCallerMayGoOnAfterAWriteThatTheClientRejects() {
+    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+      assertThatThrownBy(() -> txn.put(bytes("large"), new byte[2 << 20]))
+          .isInstanceOf(HalcyonException.class);
+      txn.put("small", "v");
+      txn.commit();
+    }
+
+    assertThat(cluster.snapshot()).hasSize(1);
+  }
+
+  @Test
   void anAsynchronousTransactionRunsItsBodyElsewhere() throws Exception {
     CompletableFuture<Boolean> virtual =
         client
