@@ -16,11 +16,11 @@
 
   <modules>
     <module>proto</module>
-    <module>core</module>
-    <module>certificates</module>
-    <module>rpc</module>
-    <module>txn</module>
-    <module>txn-wire</module>
+    <module>lib/core</module>
+    <module>lib/certificates</module>
+    <module>lib/rpc</module>
+    <module>lib/txn</module>
+    <module>lib/txn-wire</module>
     <module>raft-storage</module>
     <module>sql/syntax</module>
     <module>sql/runtime</module>
@@ -28,17 +28,17 @@
     <module>sql/engine</module>
     <module>node</module>
     <module>router</module>
-    <module>client</module>
-    <module>backup</module>
-    <module>checker</module>
-    <module>verify</module>
-    <module>chaos</module>
-    <module>testkit</module>
-    <module>testcontainers</module>
-    <module>client-suites</module>
-    <module>bench</module>
+    <module>clients/java</module>
+    <module>tools/backup</module>
+    <module>tools/checker</module>
+    <module>tools/verify</module>
+    <module>tools/chaos</module>
+    <module>clients/testkit</module>
+    <module>clients/testcontainers</module>
+    <module>tests/client-suites</module>
+    <module>tools/bench</module>
     <!-- Its architecture tests read the classes of all before it. -->
-    <module>cli</module>
+    <module>tools/cli</module>
     <!-- Last: it runs the servers as cli built them. -->
     <module>chaos-tests</module>
   </modules>

@@ -59,8 +59,8 @@
         <configuration>
           <systemPropertyVariables>
             <halcyon.chaos.seconds>${halcyon.chaos.seconds}</halcyon.chaos.seconds>
-            <halcyon.chaos.classes>${project.basedir}/../cli/target/classes</halcyon.chaos.classes>
-            <halcyon.chaos.classpath-file>${project.basedir}/../cli/target/runtime.classpath</halcyon.chaos.classpath-file>
+            <halcyon.chaos.classes>${project.basedir}/../tools/cli/target/classes</halcyon.chaos.classes>
+            <halcyon.chaos.classpath-file>${project.basedir}/../tools/cli/target/runtime.classpath</halcyon.chaos.classpath-file>
             <halcyon.chaos.sources>${project.basedir}/..</halcyon.chaos.sources>
             <halcyon.chaos.base-image>${halcyon.chaos.base-image}</halcyon.chaos.base-image>
             <halcyon.chaos.directory>${project.build.directory}/chaos</halcyon.chaos.directory>
