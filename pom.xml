@@ -35,10 +35,12 @@
     <module>tools/chaos</module>
     <module>clients/testkit</module>
     <module>clients/testcontainers</module>
-    <module>tests/client-suites</module>
     <module>tools/bench</module>
-    <!-- Its architecture tests read the classes of all before it. -->
     <module>tools/cli</module>
+    <module>tests/architecture</module>
+    <module>tests/simulation</module>
+    <module>tests/integration</module>
+    <module>tests/client-suites</module>
     <!-- Last: it runs the servers as cli built them. -->
     <module>chaos-tests</module>
   </modules>
@@ -292,6 +294,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>txn</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>txn-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql-syntax</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql-planner</artifactId><version>${project.version}</version></dependency>
@@ -308,6 +311,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -8,35 +8,19 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>testkit</artifactId>
-  <description>A cluster in one JVM, a JUnit extension, faults as an API, simulation.</description>
+  <description>A cluster in one JVM, a JUnit extension and faults as an API.</description>
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>router</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>checker</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>certificates</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency>
-      <!-- Only so that it is built before ReleasedApiTest reads its classes. -->
-      <groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version><type>pom</type>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <properties>
-    <!-- Its tests spend much of their time waiting for elections and leases. -->
-    <halcyon.forks>4</halcyon.forks>
-  </properties>
 
   <build>
     <plugins>
@@ -51,30 +35,6 @@
               <!-- Other modules resolve it even when no tests are compiled. -->
               <skip>false</skip>
               <includes><include>**/FileSearch.class</include></includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- JUnit5IT runs @HalcyonTest on an old JUnit, which must stay off the class path of this build. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>junit5</id>
-            <phase>process-test-resources</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.junit.platform</groupId>
-                  <artifactId>junit-platform-console-standalone</artifactId>
-                  <version>${junit5-platform.version}</version>
-                  <destFileName>junit5.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

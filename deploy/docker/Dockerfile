@@ -7,7 +7,7 @@
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 
-COPY cli/target/lib/*.jar /opt/halcyon/lib/
+COPY tools/cli/target/lib/*.jar /opt/halcyon/lib/
 COPY halcyon /opt/halcyon/bin/halcyon
 COPY deploy/config/ /opt/halcyon/config/
 COPY LICENSE NOTICE /opt/halcyon/

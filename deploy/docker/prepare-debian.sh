@@ -98,7 +98,7 @@ prepare_base() {
 image_id() { as_root docker image inspect --format '{{.Id}}' "$image" 2>/dev/null || true; }
 
 prepare_image() {
-  local built=cli/target/lib/.complete
+  local built=tools/cli/target/lib/.complete
   if [ ! -f $built ] ||
     [ -n "$(find pom.xml ./*/pom.xml ./*/src/main sql/*/pom.xml sql/*/src/main -type f -newer $built -print -quit)" ]; then
     ./halcyon build || die "Halcyon could not be built: see above"

@@ -19,7 +19,7 @@
 # SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 rows=${ROWS:-1000000}

@@ -17,7 +17,7 @@
 # A step that fails is reported as FAILED, the others go on, and the exit code is 1. Needs Linux, psql and pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 data=$work/sql-cluster

@@ -17,7 +17,7 @@
 # BENCH_WORK, SYSTEMS ("halcyon postgres"; either alone is possible).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 steps=${STEPS:-one-shard across one-shot contended}

@@ -9,7 +9,7 @@
 # BENCH_WORK, SYSTEMS ("halcyon postgres").
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 export BENCH_WORK=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 data=$BENCH_WORK/vector-cluster
 mkdir -p "$BENCH_WORK"

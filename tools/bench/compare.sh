@@ -13,7 +13,7 @@
 # SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 flags=${CLUSTER_FLAGS:-}
 [[ $flags == *--shards* ]] || flags+=" --shards ${SHARDS:-3}"
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}

@@ -6,7 +6,7 @@
 # Environment: SCALE (5), CLIENTS (8), DURATION (60), HALCYON, BENCH_WORK. Needs pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/continuous-backup
 writer=
 

@@ -14,7 +14,7 @@
 # Starts a PostgreSQL of its own on loopback, with nothing durable, and ends it. Needs Debian's postgresql-15,
 # or PGBIN=directory of initdb and pg_ctl, and what a build needs. As root, the server runs as user postgres.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
 port=${PGPORT:-23941}
 module=sql/engine

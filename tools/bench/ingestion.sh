@@ -9,7 +9,7 @@
 set -euo pipefail
 shopt -s inherit_errexit
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/ingestion
 rows=${ROWS:-1000000}
 keys=${KEYS:-300000}

@@ -15,7 +15,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export BENCH_WORK=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
-options=(--launcher "${HALCYON:-$here/../halcyon}" --work "$BENCH_WORK")
+options=(--launcher "${HALCYON:-$here/../../halcyon}" --work "$BENCH_WORK")
 
 lease=${TIMESTAMP_LEASE-200ms}
 [[ -z $lease || $* == *--leader-set* ]] || options+=(--leader-set "node.liveness.timestamp-lease=$lease")
@@ -31,7 +31,7 @@ if needs_postgres "$@"; then
   options+=(--postgres "$("$here/peers/postgres.sh" url)")
 fi
 # The client shares the machine with the servers, so it gets a small heap and the cheap compiler.
-HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$here/../halcyon" bench isolation "${options[@]}" "$@" &
+HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$here/../../halcyon" bench isolation "${options[@]}" "$@" &
 client=$!
 # The client stops its servers when it is told to end.
 trap 'kill "$client" 2>/dev/null; wait "$client"' INT TERM

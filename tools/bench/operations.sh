@@ -13,7 +13,7 @@
 # Environment: KEYS (100000), VALUE_BYTES (1000), RATE of YCSB-B (500), DURATION in seconds (30), HALCYON, BENCH_WORK.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/operations
 duration=${DURATION:-30}
 export HALCYON_ROUTER=127.0.0.1:7400,127.0.0.1:7401

@@ -10,5 +10,5 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # The client shares the machine with the servers, so it gets a small heap and the cheap compiler.
-HALCYON_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1" exec "$here/../halcyon" bench scale-out \
-  --launcher "${HALCYON:-$here/../halcyon}" --work "${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}" "$@"
+HALCYON_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1" exec "$here/../../halcyon" bench scale-out \
+  --launcher "${HALCYON:-$here/../../halcyon}" --work "${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}" "$@"

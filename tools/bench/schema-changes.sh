@@ -10,7 +10,7 @@
 # Needs psql and pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/schema-changes
 url=postgresql://halcyon@127.0.0.1:7432/halcyon
 rm -rf "$work"

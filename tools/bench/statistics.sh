@@ -10,7 +10,7 @@
 # Needs psql and pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../halcyon}
+halcyon=${HALCYON:-$here/../../halcyon}
 work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/statistics
 on=${PORT:-17432}
 off=$((on + 1))

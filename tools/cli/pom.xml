@@ -38,22 +38,32 @@
     <!-- The codecs that the client's jar lacks; zstd comes with backup. -->
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-xml</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><scope>test</scope></dependency>
     <dependency>
-      <!-- Only so that it is built before the architecture tests read its classes. -->
+      <!-- Only so that it is built before PackagedJarsCheck reads its jar. -->
       <groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version><type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava-jre.version}</version></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-support</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <!-- Other modules resolve it even when no tests are compiled. -->
+              <skip>false</skip>
+              <includes><include>**/*.class</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Here, not in rpc, which reads it: Maven recompiles every module that depends on a changed jar. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -71,7 +71,7 @@ final class AddRelocatedMethods {
     }
   }
 
-  /// Follows the relocations in client/pom.xml.
+  /// Follows the relocations in clients/java/pom.xml.
   private static String relocated(String descriptor) {
     return descriptor
         .replace("Lio/grpc/", SHADED + "io/grpc/")

@@ -8,7 +8,7 @@ import io.halcyon.testkit.Halcyon;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Uses the classes that several of Halcyon's jars contain. testkit/record-release.sh compiles it
+/// Uses the classes that several of Halcyon's jars contain. tests/architecture/record-release.sh compiles it
 /// against a release, and PackagedJarsCheck runs the result against this build.
 public final class Program {
   public static List<Object> run(String router, Path authority, Path certificate, Path key)

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// What peers and generated code rely on in .proto files, one line for each declaration. A change
 /// is compatible if it only adds lines.
 ///
-/// At a release, `testkit/record-release.sh` runs `main` to record them.
+/// At a release, `tests/architecture/record-release.sh` runs `main` to record them.
 final class Declarations {
   private Declarations() {}
 

@@ -58,8 +58,8 @@ public final class ThisBuild {
   private static Launch built() throws IOException {
     Launch built =
         Launch.of(
-            path("halcyon.chaos.classes", "../cli/target/classes"),
-            path("halcyon.chaos.classpath-file", "../cli/target/runtime.classpath"));
+            path("halcyon.chaos.classes", "../tools/cli/target/classes"),
+            path("halcyon.chaos.classpath-file", "../tools/cli/target/runtime.classpath"));
     List<String> jars = new ArrayList<>();
     for (String entry : built.classPath().split(":")) {
       jars.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)).toString() : entry);
@@ -133,7 +133,7 @@ public final class ThisBuild {
     }
     for (String entry : launch().classPath().split(":")) {
       Path jar = Path.of(entry);
-      built = built.withFileFromPath("cli/target/lib/" + jar.getFileName(), jar);
+      built = built.withFileFromPath("tools/cli/target/lib/" + jar.getFileName(), jar);
     }
     return built.get();
   }

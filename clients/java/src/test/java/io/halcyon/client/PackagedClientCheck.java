@@ -59,7 +59,7 @@ class PackagedClientCheck {
   @Test
   void applicationsInheritOnlyLoggingAndAnnotations() throws Exception {
     List<String> inherited = new ArrayList<>(dependencies("dependency-reduced-pom.xml"));
-    inherited.addAll(dependencies("../pom.xml"));
+    inherited.addAll(dependencies("../../pom.xml"));
     assertThat(inherited).containsOnly("slf4j-api", "jspecify");
   }
 

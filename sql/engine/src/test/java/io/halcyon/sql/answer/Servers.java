@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/// The two servers that `bench/differential.sh` compares.
+/// The two servers that `tools/bench/differential.sh` compares.
 ///
 /// | system property | |
 /// |---|---|

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Random queries have the same answers with each rule on and off. `bench/differential.sh --rules`
-/// runs more of them, and compares them with PostgreSQL too.
+/// Random queries have the same answers with each rule on and off. `tools/bench/differential.sh
+/// --rules` runs more of them, and compares them with PostgreSQL too.
 class RuleEquivalenceTest {
   private static final int PER_SEED = 20;
 

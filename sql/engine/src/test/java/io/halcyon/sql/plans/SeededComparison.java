@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// excused.
 ///
 /// The build goes by what PostgreSQL has answered for some seeds. When the statements change,
-/// `bench/differential.sh --NAME --record` writes these anew.
+/// `tools/bench/differential.sh --NAME --record` writes these anew.
 abstract class SeededComparison {
   private static final String RECORD = "halcyon.differential.record";
   static final int PER_SEED = 100;
@@ -105,7 +105,7 @@ abstract class SeededComparison {
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
-      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+      disabledReason = "needs a PostgreSQL 15: tools/bench/differential.sh starts one")
   void answersAreThoseOfARunningPostgresql() throws IOException {
     int differences = 0;
     int withRows = 0;

@@ -8,14 +8,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Random statements have the answers of a real PostgreSQL 15. Run by `bench/differential.sh`.
+/// Random statements have the answers of a real PostgreSQL 15. Run by
+/// `tools/bench/differential.sh`.
 class DifferentialTest {
   @Test
   @Tag("manual")
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
-      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+      disabledReason = "needs a PostgreSQL 15: tools/bench/differential.sh starts one")
   void randomStatementsHavePostgresqlsAnswers() throws IOException {
     long seed = Servers.firstSeed();
     try (Servers servers = new Servers()) {
@@ -33,7 +34,7 @@ class DifferentialTest {
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
-      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+      disabledReason = "needs a PostgreSQL 15: tools/bench/differential.sh starts one")
   void randomPatternsAndTemplatesHavePostgresqlsAnswers() throws IOException {
     try (Servers servers = new Servers()) {
       assertThat(
@@ -48,7 +49,7 @@ class DifferentialTest {
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
-      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+      disabledReason = "needs a PostgreSQL 15: tools/bench/differential.sh starts one")
   void boundaryValuesAndFailuresHavePostgresqlsAnswers() throws IOException {
     try (Servers servers = new Servers()) {
       assertThat(

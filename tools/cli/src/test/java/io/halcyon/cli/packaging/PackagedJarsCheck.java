@@ -98,7 +98,7 @@ class PackagedJarsCheck {
       jars.add(jar.endsWith("client" + SUFFIX) ? 0 : jars.size(), jar);
     }
     jars.add(Path.of("target", "cli" + SUFFIX));
-    jars.add(Path.of("..", "testcontainers", "target", "testcontainers" + SUFFIX));
+    jars.add(Path.of("..", "..", "clients", "testcontainers", "target", "testcontainers" + SUFFIX));
     assertThat(jars).allSatisfy(jar -> assertThat(jar).isRegularFile());
     assertThat(jars.getFirst()).hasFileName("client" + SUFFIX);
     return jars;

@@ -1,7 +1,7 @@
 package io.halcyon.cli.server;
 
-import io.halcyon.cli.architecture.Modules;
 import io.halcyon.core.config.ConfigDocument;
+import io.halcyon.core.testing.Modules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ServerConfigTest {
   @Test
   void theExampleFileIsRead() throws IOException {
-    Path example = Path.of("..", "deploy", "config", "halcyon.yaml");
+    Path example = Path.of("..", "..", "deploy", "config", "halcyon.yaml");
     ServerConfig config =
         ConfigLoader.of("", ServerConfig.DEFAULT)
             .file("halcyon.yaml", Files.readString(example))
@@ -50,7 +50,7 @@ class ServerConfigTest {
   @Test
   void theImageOpensEveryPortThatServersListenOn() throws IOException {
     String exposed =
-        Files.readAllLines(Path.of("..", "deploy", "docker", "Dockerfile")).stream()
+        Files.readAllLines(Path.of("..", "..", "deploy", "docker", "Dockerfile")).stream()
             .filter(line -> line.startsWith("EXPOSE "))
             .findFirst()
             .orElseThrow();
