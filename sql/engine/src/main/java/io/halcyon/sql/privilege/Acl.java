@@ -26,18 +26,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The access control list of one object and its columns. The catalog stores privileges with their
-/// grantees, and leaves the built-in ones implicit; this lists them all alike. Not thread-safe.
+/// grantees and leaves the built-in ones implicit; this class lists both uniformly. Not
+/// thread-safe.
 public final class Acl {
-  /// @param grantee id of a role
-  /// @param grantor id of a role
-  /// @param column its `attnum`, or {@link AclEntry#WHOLE}
+  /// @param grantee a role id
+  /// @param grantor a role id
+  /// @param column an `attnum`, or {@link AclEntry#WHOLE}
   public record Item(int grantee, int grantor, int column, Privilege privilege, boolean grantable) {
     Item withOption(boolean option) {
       return new Item(grantee, grantor, column, privilege, option);
     }
   }
 
-  /// The privileges that there are on columns.
+  /// The privileges that can be granted on columns.
   public static final Set<Privilege> OF_COLUMNS =
       Set.of(Privilege.INSERT, Privilege.SELECT, Privilege.UPDATE, Privilege.REFERENCES);
 
@@ -114,7 +115,8 @@ public final class Acl {
     }
   }
 
-  /// Returns whether a grantor would have its grant option without those of the grantee.
+  /// Returns whether the item's grantor would still have the grant option without the grantee's
+  /// privileges.
   public boolean isIndependentOfGrantee(Item item) {
     Acl rest = new Acl(catalog, object);
     rest.items.addAll(Lists.filter(items, each -> each.grantee() != item.grantee()));
@@ -123,8 +125,8 @@ public final class Acl {
 
   /// Removes items, or only their grant options.
   ///
-  /// @param cascade whether the privileges go too that were granted by means of them
-  /// @throws SqlError 2BP01 if there are any, and they do not
+  /// @param cascade whether to also revoke the privileges that were granted through them
+  /// @throws SqlError 2BP01 if such privileges exist and `cascade` is false
   public void revoke(Predicate<Item> revoked, boolean onlyOption, boolean cascade) {
     for (Item item : Lists.filter(items, revoked)) {
       items.remove(item);
@@ -160,8 +162,8 @@ public final class Acl {
                     && (each.column() == AclEntry.WHOLE || each.column() == item.column()));
   }
 
-  /// Returns the list for a catalog in which the object has another owner, who takes the place of
-  /// the former one as grantee and as grantor.
+  /// Returns the list for a catalog in which the object has a new owner. The new owner replaces the
+  /// former one as grantee and as grantor.
   public Acl transferred(CatalogSnapshot after) {
     Acl next = new Acl(after, object);
     for (Item each : items) {

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What a session's user may do, by one version of the catalog. Immutable.
+/// Checks a user's privileges against one version of the catalog. Immutable.
 public final class Authority {
   private final CatalogSnapshot catalog;
   private final @Nullable RoleDescriptor role;
@@ -43,10 +43,10 @@ public final class Authority {
     this.rights = everything ? List.of() : closure(catalog, role, true);
   }
 
-  /// Returns the authority of a session. Where nobody was asked who he is, a name that is no role's
-  /// may do everything, as all could before there were roles.
+  /// Returns the checker for a session's current user. Without authentication, a user name that has
+  /// no role is a superuser, as every user was before roles existed.
   ///
-  /// @throws SqlError if it has set a role that it may not have
+  /// @throws SqlError if the session has set a role that it may not assume
   public static Authority of(CatalogSnapshot catalog, SessionContext session) {
     Acting.Reason reason = Acting.of(session).reason();
     if (reason == Acting.Reason.ROLE) {
@@ -64,21 +64,21 @@ public final class Authority {
     return new Authority(catalog, role, trusted || (role != null && role.is(Attribute.SUPERUSER)));
   }
 
-  /// Returns the authority of a role by name; of everybody if there is none.
+  /// Returns the checker for a named role, or for `PUBLIC` if no role has that name.
   public static Authority of(CatalogSnapshot catalog, String name) {
     return of(catalog, name, true);
   }
 
-  /// Returns the authority of an object's {@linkplain CatalogSnapshot#owner owner}.
+  /// Returns the checker for an object's {@linkplain CatalogSnapshot#owner owner}.
   public static Authority ofOwner(CatalogSnapshot catalog, int object) {
     RoleDescriptor owner = catalog.owner(object);
     boolean first = owner.id() == RoleDescriptor.FIRST.id();
     return new Authority(catalog, owner, first || owner.is(Attribute.SUPERUSER));
   }
 
-  /// Returns a role, all that it is a member of, and everybody.
+  /// Returns a role, all roles that it is transitively a member of, and `PUBLIC`.
   ///
-  /// @param inherited whether only those whose rights it has without `SET ROLE`
+  /// @param inherited whether to include only roles whose privileges it has without `SET ROLE`
   private static List<RoleDescriptor> closure(
       CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean inherited) {
     List<RoleDescriptor> found = new ArrayList<>();
@@ -114,17 +114,17 @@ public final class Authority {
         || Lists.any(closure(catalog, role, false), each -> each.is(Attribute.SUPERUSER));
   }
 
-  /// Returns that of another role.
+  /// Returns the checker for another role.
   public Authority of(RoleDescriptor other) {
     return of(catalog, other.name());
   }
 
-  /// Returns the user's role; null if it has none.
+  /// Returns the user's role, or null if the user has none.
   public @Nullable RoleDescriptor role() {
     return role;
   }
 
-  /// Returns whether the user is, or has the rights of, a role.
+  /// Returns whether the user is the given role or inherits its privileges.
   public boolean includes(RoleDescriptor other) {
     return everything || rights.stream().anyMatch(each -> each.id() == other.id());
   }
@@ -134,7 +134,7 @@ public final class Authority {
     return everything || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());
   }
 
-  /// Returns whether a table has no rows for the user but those that its policies allow.
+  /// Returns whether the table's row-level security policies apply to the user.
   public boolean isUnderPoliciesOf(TableDescriptor table) {
     return table.security().enabled()
         && !everything
@@ -142,12 +142,13 @@ public final class Authority {
         && (table.security().forced() || !owns(table.id()));
   }
 
-  /// Returns false if a session would rather fail than have policies keep rows from it.
+  /// Returns false if `row_security` is off, so that a statement must fail instead of being
+  /// filtered by policies.
   public static boolean wantsPolicies(SessionContext session) {
     return !"off".equals(session.services().setting("row_security"));
   }
 
-  /// Returns whether a policy is for the user.
+  /// Returns whether a policy for the given roles applies to the user.
   public boolean isAmong(List<Integer> roles) {
     return Lists.any(rights, each -> roles.contains(each.id()));
   }
@@ -160,7 +161,7 @@ public final class Authority {
     return everything || (role != null && role.is(Attribute.CREATE_DATABASE));
   }
 
-  /// Returns what the user may do with keys of the key-value interface.
+  /// Returns the user's privileges on keys of the key-value interface.
   public KeyRights keys() {
     return everything ? KeyRights.ALL : KeyRights.of(rights);
   }
@@ -187,7 +188,7 @@ public final class Authority {
     return temporary != null && temporary.accessTo(object).allowsEverybody(privilege);
   }
 
-  /// @throws SqlError 42501 if the user may not
+  /// @throws SqlError 42501 if the user lacks the privilege
   public void require(Privilege privilege, int object) {
     if (!may(privilege, object)) {
       throw new SqlError(
@@ -195,7 +196,7 @@ public final class Authority {
     }
   }
 
-  /// @param column its `attnum`
+  /// @param column the column's `attnum`
   public boolean mayOnColumn(Privilege privilege, int relation, int column) {
     return may(privilege, relation) || hasEntry(relation, each -> each.covers(privilege, column));
   }
@@ -217,7 +218,7 @@ public final class Authority {
   }
 
   /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
-  /// of its roles that has the most of the grant options.
+  /// of the user's roles that holds the most of the needed grant options.
   public int grantor(Set<Privilege> privileges, int object, int column) {
     if (owns(object)) {
       return catalog.owner(object).id();
@@ -232,7 +233,7 @@ public final class Authority {
     return best;
   }
 
-  /// Returns those of some privileges that the user may grant as one of its roles.
+  /// Returns the subset of `privileges` that the user may grant as the role `grantor`.
   public List<Privilege> options(int grantor, Set<Privilege> privileges, int object, int column) {
     Set<AclEntry> held =
         catalog.find(grantor) instanceof RoleDescriptor found
@@ -245,7 +246,8 @@ public final class Authority {
                 || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
   }
 
-  /// Requires a privilege on some columns, by `attnum`; if none is given, on any.
+  /// Requires a privilege on the given columns, by `attnum`, or on at least one column if none is
+  /// given.
   ///
   /// @throws SqlError 42501 if the user lacks it
   public void requireColumns(Privilege privilege, int relation, Collection<Integer> columns) {
@@ -255,20 +257,20 @@ public final class Authority {
     }
   }
 
-  /// @throws SqlError 42501 if the user may not name what is in a relation's schema
+  /// @throws SqlError 42501 if the user lacks `USAGE` on the relation's schema
   public void requireSchemaOf(int relation) {
     if (!everything && catalog.find(relation) instanceof Relation found) {
       require(Privilege.USAGE, found.schema());
     }
   }
 
-  /// Like {@link #requireColumns}, with the schema that the relation is in.
+  /// Like {@link #requireColumns}, but also requires `USAGE` on the relation's schema.
   public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
     requireSchemaOf(relation);
     requireColumns(privilege, relation, columns);
   }
 
-  /// Like {@link #require}, with the schema that a relation is in.
+  /// Like {@link #require}, but also requires `USAGE` on the relation's schema.
   public void requireOn(Privilege privilege, int relation) {
     requireSchemaOf(relation);
     require(privilege, relation);
@@ -296,7 +298,7 @@ public final class Authority {
     };
   }
 
-  /// Returns a session's search path without the schemas that its user may not look into.
+  /// Returns a session's search path without the schemas on which its user lacks `USAGE`.
   public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
     Authority user = of(catalog, session.user(), session.services().authenticated());
     return Lists.filter(

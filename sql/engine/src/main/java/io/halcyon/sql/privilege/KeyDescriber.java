@@ -31,7 +31,7 @@ public final class KeyDescriber {
     this.readable = readable;
   }
 
-  /// Returns one that shows all keys of all databases.
+  /// Returns a describer that shows all keys of all databases.
   public static KeyDescriber forSuperuser(CatalogSnapshot catalog) {
     return new KeyDescriber(catalog.whole(), catalog.database().id(), (_, _) -> true);
   }
@@ -45,12 +45,13 @@ public final class KeyDescriber {
             (table, index) -> mayRead(catalog, user, table, index));
   }
 
-  /// Returns one that names only tables and indexes.
+  /// Returns a describer that shows only the names of tables and indexes.
   public static KeyDescriber withoutValues(CatalogSnapshot catalog) {
     return new KeyDescriber(catalog, catalog.database().id(), (_, _) -> false);
   }
 
-  /// Returns null unless the key is of a table or sequence that the user can know of.
+  /// Describes a key. Returns null unless it belongs to a table or sequence that is visible to the
+  /// user.
   public @Nullable String describe(byte[] key) {
     DecodedKey decoded = DecodedKey.of(catalog, key);
     if (decoded == null) {
@@ -69,7 +70,7 @@ public final class KeyDescriber {
         + (index.primary() ? "" : " in index " + QuotedName.of(index.name()));
   }
 
-  /// Returns the name of a relation; null unless the user can know of it.
+  /// Returns the name of a relation, or null unless it is visible to the user.
   public @Nullable String relation(int id) {
     return catalog.find(id) instanceof Relation relation ? name(relation) : null;
   }
@@ -85,8 +86,8 @@ public final class KeyDescriber {
     return schema.equals("public") ? name : QuotedName.of(schema) + "." + name;
   }
 
-  /// Policies need the row, which is not at hand, so they hide every key. A partition can also be
-  /// read through its ancestors.
+  /// Evaluating a policy needs the row, which is not available, so row-level security hides every
+  /// key. A partition can also be read through its ancestors.
   private static boolean mayRead(
       CatalogSnapshot catalog, Authority user, TableDescriptor table, IndexDescriptor index) {
     return Lists.any(

@@ -16,15 +16,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Which keys of the key-value interface somebody may use. Immutable.
+/// A user's privileges on keys of the key-value interface. Immutable.
 public final class KeyRights {
-  /// Keys may be long; a shorter prefix allows the same, and more.
+  /// Limits the prefix in an error message. Keys may be long, and a grant on a shorter prefix also
+  /// covers them.
   private static final int TOLD_BYTES_MAX = 64;
 
-  /// Of those who may do everything.
+  /// The privileges of superusers.
   static final KeyRights ALL = of(List.of(RoleDescriptor.KEY_VALUE));
 
-  // For each right ranges of stored keys, start to end, that neither overlap nor touch.
+  // For each privilege, ranges of stored keys as a map from start to end. They neither overlap nor
+  // touch.
   private final Map<KeyRight, NavigableMap<byte[], byte[]>> ranges = new EnumMap<>(KeyRight.class);
   private final boolean all;
 
@@ -38,7 +40,7 @@ public final class KeyRights {
             .allMatch(right -> allow(KeyUse.ofPrefix(right, everything)));
   }
 
-  /// Returns the rights that roles have together.
+  /// Returns the union of the roles' privileges.
   static KeyRights of(List<RoleDescriptor> roles) {
     return new KeyRights(roles);
   }
@@ -66,12 +68,12 @@ public final class KeyRights {
     return merged;
   }
 
-  /// Returns whether all may be done with all keys.
+  /// Returns whether the user has every privilege on every key.
   public boolean areAll() {
     return all;
   }
 
-  /// Returns whether nothing may be done with any key.
+  /// Returns whether the user has no privilege on any key.
   public boolean areNone() {
     return ranges.values().stream().allMatch(Map::isEmpty);
   }
@@ -81,14 +83,15 @@ public final class KeyRights {
     return range != null && Arrays.compareUnsigned(use.end(), range.getValue()) <= 0;
   }
 
-  /// @throws SqlError 42501 if a use is not allowed
+  /// @throws SqlError 42501 if the access is not allowed
   public void require(KeyUse use) {
     if (!allow(use)) {
       throw denied(use);
     }
   }
 
-  /// Returns the failure of a use that is not allowed. It says what would allow it.
+  /// Returns the error for a denied access. Its message names the `GRANT` that would allow the
+  /// access.
   public static SqlError denied(KeyUse use) {
     byte[] prefix = use.prefix();
     int told = Math.min(prefix.length, TOLD_BYTES_MAX);
@@ -99,17 +102,17 @@ public final class KeyRights {
                 use.right(), text(HexFormat.of().formatHex(prefix, 0, told)).replace("'", "''")));
   }
 
-  /// Returns a prefix as `GRANT` takes it, without quotes.
+  /// Formats a prefix for `GRANT`, without quotes.
   ///
-  /// @param prefix as {@link RoleDescriptor#keys} has it
+  /// @param prefix in the hexadecimal form of {@link RoleDescriptor#keys}
   public static String text(String prefix) {
     return BytesText.writeEscaped(new Bytes(HexFormat.of().parseHex(prefix)));
   }
 
-  /// Reads a prefix, for {@link RoleDescriptor#keys}: text that stands for its UTF-8 bytes, or what
-  /// else PostgreSQL takes for a `bytea`.
+  /// Parses a prefix into the form of {@link RoleDescriptor#keys}. The input is text, which stands
+  /// for its UTF-8 bytes, or any other `bytea` input format.
   ///
-  /// @throws SqlError if it is neither, or longer than any key
+  /// @throws SqlError if the input is malformed or longer than any key
   public static String prefix(String text) {
     byte[] prefix = BytesText.read(text).array();
     if (prefix.length > StoredKey.KEY_BYTES_MAX) {

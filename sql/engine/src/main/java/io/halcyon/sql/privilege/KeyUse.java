@@ -7,28 +7,28 @@ import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// Something that is done with a range of stored keys of the key-value interface, and needs a
-/// right.
+/// An access to a range of stored keys of the key-value interface, with the privilege that it
+/// needs.
 ///
 /// @param start inclusive
 /// @param end exclusive
 public record KeyUse(KeyRight right, byte[] start, byte[] end) {
   private static final int AREA_BYTES_MAX = 64;
 
-  /// Returns the use of one stored key.
+  /// Returns the access to one stored key.
   public static KeyUse of(KeyRight right, byte[] key) {
     return new KeyUse(right, key, Arrays.copyOf(key, key.length + 1));
   }
 
-  /// Returns the use of all stored keys that begin alike.
+  /// Returns the access to all stored keys with a prefix.
   public static KeyUse ofPrefix(KeyRight right, byte[] prefix) {
     return new KeyUse(right, prefix, Objects.requireNonNull(StoredKey.prefixEnd(prefix)));
   }
 
-  /// Returns the longest beginning that all the keys have in common, without the keyspace's byte.
+  /// Returns the longest common prefix of the keys, without the keyspace byte.
   byte[] prefix() {
     int common = Arrays.mismatch(start, end);
-    // `a/` to `a0` is what begins with `a/`, although the bounds have less in common.
+    // The range from `a/` to `a0` has the prefix `a/`, although its bounds share only `a`.
     boolean whole =
         common >= 0
             && common < start.length
@@ -38,8 +38,8 @@ public record KeyUse(KeyRight right, byte[] start, byte[] end) {
     return Arrays.copyOfRange(start, Math.min(1, length), length);
   }
 
-  /// Returns what the keys have in common up to the last `/` or `:`, for instance `keys 'orders/'`:
-  /// enough for an audit, which should not tell keys.
+  /// Returns the common prefix up to the last `/` or `:`, such as `keys 'orders/'`. This suffices
+  /// for the audit log, which should not reveal keys.
   public String area() {
     byte[] common = prefix();
     int length = Math.min(common.length, AREA_BYTES_MAX);

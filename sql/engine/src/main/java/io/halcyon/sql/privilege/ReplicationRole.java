@@ -5,8 +5,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// The setting `session_replication_role`: what a session writes as a `replica` is not checked
-/// against foreign keys, and they take no actions. Only a superuser may say so. Stateless.
+/// The setting `session_replication_role`. With `replica`, foreign keys are not checked for the
+/// session's writes and their referential actions do not run. Only a superuser may set that value.
+/// Stateless.
 public final class ReplicationRole {
   public static final String SETTING = "session_replication_role";
 
@@ -17,10 +18,10 @@ public final class ReplicationRole {
     return SETTING.equalsIgnoreCase(name) && "replica".equalsIgnoreCase(value);
   }
 
-  /// Returns whether a session writes as a replica. Its right is looked at here, too: it may have
-  /// said so when it connected, or have lost the right since.
+  /// Returns whether a session writes as a replica. The privilege is rechecked here, because the
+  /// value may come from a connection parameter, or the user may have lost the privilege since.
   ///
-  /// @throws SqlError 42501 if it wants to, and may not
+  /// @throws SqlError 42501 if the value is `replica` and the user is not a superuser
   public static boolean isReplica(SessionContext session) {
     boolean replica = isReplica(SETTING, session.services().setting(SETTING));
     if (replica) {

@@ -6,7 +6,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// What a user may do with the sessions of others, by PostgreSQL's rules. Immutable.
+/// A user's privileges to inspect and signal other sessions, by PostgreSQL's rules. Immutable.
 public final class SessionRights {
   private final CatalogSnapshot catalog;
   private final SessionContext session;
@@ -18,13 +18,13 @@ public final class SessionRights {
     this.user = Authority.of(catalog, session);
   }
 
-  /// Returns whether the user may see what a session of `owner` does, and where it comes from.
+  /// Returns whether the user may see the activity and client address of a session of `owner`.
   public boolean maySee(String owner) {
     RoleDescriptor role = catalog.role(owner);
     return user.isSuperuser() || (role != null && user.includes(role));
   }
 
-  /// @throws SqlError 42501 if the user may neither cancel nor end a session of `owner`
+  /// @throws SqlError 42501 if the user may not cancel or terminate a session of `owner`
   public void requireSignal(int processId, String owner) {
     boolean above = !user.isSuperuser() && Authority.of(catalog, owner).isSuperuser();
     boolean allowed = !above && maySee(owner);

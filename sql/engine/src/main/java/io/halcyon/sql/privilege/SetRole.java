@@ -7,14 +7,15 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// The setting `role`: whose rights a session has in the place of its user's. Stateless.
+/// The setting `role`, which names the role whose privileges replace those of the session user.
+/// Stateless.
 public final class SetRole {
   public static final String SETTING = "role";
 
   /// The setting by which a superuser replaces the session's user.
   public static final String AUTHORIZATION = "session_authorization";
 
-  /// Its value while the session has its user's own.
+  /// The value of `role` while the session user's own privileges apply.
   public static final String NONE = "none";
 
   private SetRole() {}
@@ -30,7 +31,7 @@ public final class SetRole {
         || (SETTING.equalsIgnoreCase(name) && !value.equals(NONE));
   }
 
-  /// Requires that a session may set what {@link #names} a role.
+  /// Requires that a session may assume the role in a setting for which {@link #names} holds.
   public static void requireSetting(
       CatalogSnapshot catalog, SessionContext session, String name, String value) {
     if (AUTHORIZATION.equalsIgnoreCase(name)) {
@@ -54,10 +55,11 @@ public final class SetRole {
     }
   }
 
-  /// Requires that a session may act as a role. That is asked when it says so, and at each
-  /// statement: it may have said so when it connected, or have lost the right since.
+  /// Requires that a session may act as a role. This is checked at `SET ROLE` and again at each
+  /// statement, because the role may come from a connection parameter, or the user may have lost
+  /// the membership since.
   ///
-  /// @throws SqlError 22023 if there is no such role, 42501 if its user is no member
+  /// @throws SqlError 22023 if the role does not exist, 42501 if the session user is not a member
   public static void require(CatalogSnapshot catalog, SessionContext session, String name) {
     String user = Acting.of(session).sessionUser();
     requireAuthorization(catalog, session, user);

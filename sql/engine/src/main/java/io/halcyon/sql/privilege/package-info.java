@@ -1,5 +1,5 @@
-/// What a role may do, as the catalog says. Changes nothing; package `role` runs the statements.
-/// Start with `Authority`.
+/// Evaluates the privileges of roles against the catalog. It changes nothing; package `role`
+/// executes the statements that do. Start with `Authority`.
 @NullMarked
 package io.halcyon.sql.privilege;
 

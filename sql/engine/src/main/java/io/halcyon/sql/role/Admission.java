@@ -11,23 +11,24 @@ import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Where a session that is let in works, and with which settings.
+/// The database and initial settings of a session that has been authorized to connect.
 ///
-/// @param stored the settings of its role and its database
+/// @param stored the settings stored for its role and its database
 public record Admission(
     DatabaseDescriptor database, Map<String, String> stored, boolean superuser) {
-  /// Lets a user in.
+  /// Authorizes a user to connect to a database.
   ///
-  /// @param name of the database; empty for the first
-  /// @param authenticated whether he has proved who he is
-  /// @throws SqlError 3D000 if there is no such database, 55000 if it takes no connections, 42501
-  ///   if not his
+  /// @param name the database name; empty for the default database
+  /// @param authenticated whether the user's identity was verified
+  /// @throws SqlError 3D000 if the database does not exist, 55000 if it accepts no connections,
+  ///     42501 if the user lacks `CONNECT`
   public static Admission of(
       CatalogSnapshot catalog, String name, String user, boolean authenticated) {
     Authority authority = Authority.of(catalog, user, authenticated);
     RoleDescriptor role = authority.role();
     DatabaseDescriptor database = catalog.database(name);
-    // Clients that were given neither name say the login's name twice: `psql -h localhost`.
+    // Given neither a user nor a database, as in `psql -h localhost`, clients send the login name
+    // for both.
     boolean unsaid = name.isEmpty() || (name.equals(user) && role == null && !authenticated);
     if (database == null && unsaid) {
       database = catalog.whole().database();
@@ -49,7 +50,7 @@ public record Admission(
               "permission denied for database \"%s\"".formatted(database.name()))
           .withDetail("User does not have CONNECT privilege.");
     }
-    // The later ones take precedence, as in PostgreSQL.
+    // Later entries take precedence, as in PostgreSQL.
     Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     stored.putAll(catalog.everybody().settings());
     stored.putAll(database.settingsOf(catalog.everybody()));
@@ -60,9 +61,9 @@ public record Admission(
     return new Admission(database, stored, authority.isSuperuser());
   }
 
-  /// Returns the settings that the session begins with.
+  /// Returns the session's initial settings.
   ///
-  /// @param asked by its client
+  /// @param asked the settings in the client's connection request
   public Map<String, String> settings(Map<String, String> asked) {
     asked.forEach((name, value) -> PlpgsqlSettings.requireRight(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

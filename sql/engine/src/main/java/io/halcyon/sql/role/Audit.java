@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes down who has changed what of the schema and of the roles: a line of the logger
-/// `halcyon.audit` for each statement. Names only: statements may hold passwords. Stateless.
+/// Logs changes to the schema and to roles, with their users: one line per statement to the logger
+/// `halcyon.audit`. Only object names are logged, because statements may contain passwords.
+/// Stateless.
 public final class Audit {
   private static final Logger log = LoggerFactory.getLogger("halcyon.audit");
 
@@ -30,10 +31,10 @@ public final class Audit {
         .log("schema changed, if its transaction commits");
   }
 
-  /// Records an `ALTER SYSTEM`, whether it has succeeded or not.
+  /// Records an `ALTER SYSTEM`, whether or not it succeeded.
   ///
-  /// @param name null for all
-  /// @param value null unless it is valid
+  /// @param name null for all settings
+  /// @param value null unless the value is valid
   public static void alteredSystem(
       String user, String did, @Nullable String name, @Nullable String value, String sqlState) {
     log.atInfo()

@@ -33,22 +33,24 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Judges a change of the schema by what it has done to the catalog: whatever the statement was,
-/// its user must own what is changed or gone, and owns what is new. Nothing of it is committed yet,
-/// so that what is refused has not happened. Stateless.
+/// Checks DDL privileges by comparing the catalog before and after a statement. For any statement,
+/// the user must own each changed or dropped object, and becomes the owner of each new one. The
+/// check precedes the commit, so a rejected statement has no effect. Stateless.
 public final class ChangeGuard {
   private ChangeGuard() {}
 
-  /// @param before the catalog as it was before the statement
+  /// Checks the statement's changes, and assigns owners and default privileges to new objects.
+  ///
+  /// @param before the catalog before the statement
   /// @param edit the transaction's catalog, with the statement's changes
-  /// @throws SqlError 42501 if the user may not do that
+  /// @throws SqlError 42501 if the user lacks a required privilege
   public static void settle(
       SessionContext session, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
     settle(session, null, statement, before, edit, _ -> false);
   }
 
-  /// @param named whose the new objects are to be; null for the user's
-  /// @param allowed what only follows from something that the user was found to have the right to
+  /// @param named the owner of new objects; null for the current user
+  /// @param allowed selects changes that are exempt because they cascade from an authorized change
   public static void settle(
       SessionContext session,
       @Nullable RoleDescriptor named,
@@ -71,13 +73,13 @@ public final class ChangeGuard {
       }
       SchemaDescriptor temporary = edit.snapshot().temporarySchemaOf(now.id());
       if (temporary != null) {
-        // What a SECURITY DEFINER function creates is kept from its callers.
+        // Objects that a SECURITY DEFINER function creates are not accessible to its callers.
         boolean shared = Acting.of(session).reason() != Acting.Reason.DEFINER;
         edit.put(temporary.withAccess(now.id(), new TemporaryAccess(shared, List.of())));
       }
       if (now instanceof SequenceDescriptor sequence
           && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
-        // Whoever has added a column, its sequence is the table's owner's.
+        // A new column's sequence belongs to the table's owner, regardless of who added the column.
         Owners.transfer(edit, Set.of(sequence.id()), before.owner(table.id()));
       } else if (maker != null) {
         Owners.transfer(edit, Set.of(now.id()), maker);
@@ -96,7 +98,7 @@ public final class ChangeGuard {
     acl.changes().forEach(edit::put);
   }
 
-  /// The statements about roles, databases and tablespaces have rules of their own.
+  /// Statements on roles, databases and tablespaces do their own privilege checks.
   private static boolean isOwned(Descriptor object) {
     return !(object instanceof RoleDescriptor
             || object instanceof DatabaseDescriptor
@@ -127,7 +129,7 @@ public final class ChangeGuard {
         }
       }
       requireReferences(authority, old, now, made);
-      // A sequence that belongs to a table is a part of it.
+      // A sequence owned by a table counts as part of that table.
       if (now instanceof SequenceDescriptor sequence
           && !(statement instanceof DataStatement.Truncate)
           && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
@@ -141,7 +143,7 @@ public final class ChangeGuard {
     }
   }
 
-  /// Returns the schema that an object is in; 0 for none.
+  /// Returns the id of an object's schema, or 0 if it has none.
   private static int place(Descriptor object) {
     return switch (object) {
       case Relation relation -> relation.schema();
@@ -153,18 +155,19 @@ public final class ChangeGuard {
   }
 
   private static void requireMaking(Authority authority, Descriptor made, Set<Integer> others) {
-    // It would be the first role's, and a function could run with all rights.
+    // The object would belong to the bootstrap superuser, so a function could run with all
+    // privileges.
     if (authority.role() == null) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the session's role has been dropped");
     }
-    // A schema that the same statement has made is its user's.
+    // A schema created by the same statement belongs to the user.
     int place = made instanceof SchemaDescriptor schema ? schema.database() : place(made);
     if (!others.contains(place)) {
       authority.require(Privilege.CREATE, place);
     }
   }
 
-  /// Requires what it takes to refer to the relations of others.
+  /// Requires the privileges needed for new references to other relations.
   private static void requireReferences(
       Authority authority, @Nullable Descriptor old, Descriptor now, Set<Integer> made) {
     if (now instanceof TableDescriptor table) {
@@ -183,7 +186,7 @@ public final class ChangeGuard {
     }
     if (now instanceof Relation relation) {
       List<Integer> known = old instanceof Relation before ? before.uses() : List.of();
-      // Privileges on the relations themselves are checked whenever it is read.
+      // Privileges on the referenced relations themselves are checked at each read.
       relation.uses().stream()
           .filter(used -> !known.contains(used) && !made.contains(used))
           .forEach(authority::requireSchemaOf);

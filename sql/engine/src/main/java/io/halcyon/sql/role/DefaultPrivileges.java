@@ -23,7 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Runs `ALTER DEFAULT PRIVILEGES`, and grants by it what is made later.
+/// Executes `ALTER DEFAULT PRIVILEGES` and applies default privileges to new objects.
 final class DefaultPrivileges {
   private final DdlTransaction transaction;
   private final SessionContext session;
@@ -54,7 +54,7 @@ final class DefaultPrivileges {
     return "ALTER DEFAULT PRIVILEGES";
   }
 
-  /// Only what differs from the built-in defaults is stored.
+  /// Only differences from the built-in defaults are stored.
   private static void apply(
       GrantPrivileges grant,
       DefaultPrivilege plain,
@@ -109,7 +109,7 @@ final class DefaultPrivileges {
         .toList();
   }
 
-  /// Grants what is due on an object that has just been made, and has its owner.
+  /// Applies default privileges to a new object, whose owner must already be set.
   static void grant(CatalogEdit edit, Descriptor made) {
     int owner = edit.snapshot().owner(made.id()).id();
     List<Acl.Item> granted = new ArrayList<>();
@@ -132,7 +132,7 @@ final class DefaultPrivileges {
     }
   }
 
-  /// Returns whether a role gets any, or others get any on what it makes.
+  /// Returns whether any default privilege names the role, as grantee or as owner.
   static boolean name(RoleDescriptor role, CatalogSnapshot catalog) {
     return catalog.roles().stream()
         .anyMatch(grantee ->
@@ -141,7 +141,7 @@ final class DefaultPrivileges {
                 .anyMatch(each -> grantee.id() == role.id() || each.owner() == role.id()));
   }
 
-  /// Ends those on what a role makes in this database.
+  /// Removes the default privileges on objects that a role creates in this database.
   static void endOf(RoleDescriptor owner, CatalogEdit edit) {
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       Set<DefaultPrivilege> left = new HashSet<>(role.defaults());

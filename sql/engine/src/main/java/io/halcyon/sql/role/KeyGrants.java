@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Runs `GRANT` and `REVOKE` of rights on keys of the key-value interface. Keys have no owners, so
-/// that only superusers give them away.
+/// Executes `GRANT` and `REVOKE` of privileges on keys of the key-value interface. Keys have no
+/// owners, so only superusers may grant these.
 ///
-/// @param session whose statement it is
+/// @param session the session that runs the statement
 record KeyGrants(DdlTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantKeys grant) {

@@ -23,14 +23,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Gives objects other owners. Stateless.
+/// Transfers the ownership of objects. Stateless.
 public final class Owners {
   private Owners() {}
 
-  /// Gives an object to a role, a table with the sequences of its columns.
+  /// Transfers an object to a role. A table's owned sequences are transferred with it.
   ///
-  /// @throws SqlError 42501 if the session's user does not own it, or is no member of that role;
-  ///   42704 if there is no such role
+  /// @throws SqlError 42501 if the session's user does not own the object or is not a member of the
+  ///     role; 42704 if the role does not exist
   public static void give(
       DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
     CatalogSnapshot catalog = transaction.snapshot();
@@ -45,7 +45,7 @@ public final class Owners {
     transfer(transaction.edit(), given, owner);
   }
 
-  /// Makes objects a role's, whoever has owned them.
+  /// Transfers objects to a role, without privilege checks.
   public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
     Set<Integer> stored = new TreeSet<>();
     for (int object : given) {
@@ -74,7 +74,7 @@ public final class Owners {
 
   private static void transferStored(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
     CatalogSnapshot before = edit.snapshot();
-    // What an owner was granted is part of owning, and ends with it.
+    // Privileges granted to the former owner are treated as part of ownership, and end with it.
     for (int object : given) {
       RoleDescriptor former = edit.snapshot().owner(object);
       if (former.privileges().containsKey(object)) {
@@ -87,7 +87,7 @@ public final class Owners {
         edit.put(role.disowning(given));
       }
     }
-    // The first role has all that no other role lists.
+    // The bootstrap superuser implicitly owns every object that no other role lists.
     if (owner.id() != RoleDescriptor.FIRST.id()
         && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
       edit.put(now.owning(given));
@@ -97,7 +97,8 @@ public final class Owners {
     }
   }
 
-  /// What an owner lacks the next one lacks too, unless that one has been granted it.
+  /// Privileges revoked from the former owner are also revoked from the new one, unless the new
+  /// owner was granted them.
   private static void passForgone(CatalogEdit edit, int object, int to) {
     RoleDescriptor former = edit.snapshot().owner(object);
     Set<Privilege> forgone = new HashSet<>(former.forgoneOn(object));
@@ -110,10 +111,10 @@ public final class Owners {
     }
   }
 
-  /// Returns a role whose rights the session's user has. Where nobody is asked who he is, a user
-  /// without a role is as good as the first one.
+  /// Returns the specified role, of which the session's user must be a member. Without
+  /// authentication, a user that has no role acts as the bootstrap superuser.
   ///
-  /// @throws SqlError 42501 if he has not; 42704 if there is no such role
+  /// @throws SqlError 42501 if the user is not a member; 42704 if the role does not exist
   public static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
     Authority authority = Authority.of(catalog, session);
     boolean self =
@@ -136,8 +137,8 @@ public final class Owners {
     return role;
   }
 
-  /// `REASSIGN OWNED`, of databases and of what is in this one; privileges stay with those who have
-  /// them.
+  /// Executes `REASSIGN OWNED` for databases and for the objects in the current database. Granted
+  /// privileges stay with their grantees.
   static String reassign(
       DdlTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
     RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
@@ -151,17 +152,16 @@ public final class Owners {
     return "REASSIGN OWNED";
   }
 
-  /// What `DROP OWNED` does to roles: takes away all that they have been granted, but in other
-  /// databases.
+  /// Revokes all privileges of the given roles, except those in other databases, for `DROP OWNED`.
   ///
-  /// @return the objects that they own
+  /// @return the objects that the roles own
   public static List<Descriptor> dispossess(
       DdlTransaction transaction, SessionContext session, List<RoleSpec> roles) {
     Set<Integer> owned = new TreeSet<>();
     for (RoleSpec spec : roles) {
       RoleDescriptor role = leaving(transaction, session, spec, "drop");
       Authority authority = Authority.of(transaction.snapshot(), session);
-      // As for REVOKE: it is not for members to take away what others have given their group.
+      // As with REVOKE, members may not revoke privileges that other roles granted to their group.
       for (int object : role.privileges().keySet()) {
         if (transaction.snapshot().find(object) != null) {
           authority.requireOwner(object);

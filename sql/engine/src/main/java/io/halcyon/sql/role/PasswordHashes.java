@@ -6,8 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// Recognizes the password hashes that PostgreSQL dumps. One must never be taken for a password, or
-/// whoever has read the dump could log in. Stateless.
+/// Recognizes the password hashes that PostgreSQL dumps. A hash must never be treated as a
+/// plaintext password, or any reader of the dump could log in. Stateless.
 public final class PasswordHashes {
   private static final Pattern HASH =
       Pattern.compile(
@@ -20,7 +20,7 @@ public final class PasswordHashes {
     return HASH.matcher(text).matches();
   }
 
-  /// Says why a hash is not a {@link ScramVerifier}, without showing it.
+  /// Describes why a hash is not a {@link ScramVerifier}, without revealing the hash.
   public static String describeUnsupported(String hash) {
     return hash.startsWith("md5")
         ? "an MD5 hash"

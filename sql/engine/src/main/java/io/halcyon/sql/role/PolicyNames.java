@@ -26,13 +26,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What names mean in a condition of a policy: what they did when it was made, whatever the search
-/// path is. Whom it is applied to must be allowed to read what it names, under the policies of
-/// that; he needs no rights on schemas. Serves one statement.
+/// Resolves the names in a policy condition as they were resolved at its creation, regardless of
+/// the search path. The role to which the policy applies needs privileges on the referenced
+/// relations and is subject to their policies, but needs no schema privileges. An instance serves
+/// one statement.
 ///
-/// @param guard of the statement
+/// @param guard the statement's privilege checker
 record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) implements Catalog {
-  /// Returns those of a table's policies that are for somebody.
+  /// Returns the table's policies that apply to the reader.
   static Policies policies(
       TableDescriptor table, Authority reader, ReadingGuard guard, CatalogSnapshot catalog) {
     List<Policies.Rule> rules = new ArrayList<>();
@@ -61,7 +62,7 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
     return new Policies(catalog.described(table), rules);
   }
 
-  /// Who makes a dump wants all rows or an error.
+  /// Fails instead of filtering rows if `row_security` is off. A dump needs all rows or an error.
   ///
   /// @throws SqlError 42501 if `row_security` is off
   static void requireWanted(TableDescriptor table, Authority reader, SessionContext session) {

@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Runs `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas, functions
-/// and databases.
+/// Executes `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas,
+/// functions, databases and tablespaces.
 final class PrivilegeChanges {
   private static final String NOT_GRANTED = "01007";
   private static final String NOT_REVOKED = "01006";
@@ -67,7 +67,7 @@ final class PrivilegeChanges {
     return grant.grant() ? "GRANT" : "REVOKE";
   }
 
-  /// A statement at one of its objects.
+  /// A statement applied to one of its objects.
   private record Change(
       GrantPrivileges grant, List<Integer> grantees, Authority user, Descriptor object, Acl acl) {}
 
@@ -80,7 +80,7 @@ final class PrivilegeChanges {
       lacksOptions(change, column, allowed.isEmpty());
     }
     if (!grant.grant()) {
-      // What is revoked on a table is revoked on its columns too.
+      // Revoking a privilege on a table also revokes it on the table's columns.
       change
           .acl()
           .revoke(

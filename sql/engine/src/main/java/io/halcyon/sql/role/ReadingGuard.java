@@ -42,11 +42,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Stands between the binder and the catalog, notes which relations a statement reads, and checks
-/// that its user may read them and change what it changes. Serves one statement.
+/// Checks privileges for queries and DML. It wraps the catalog for the binder, records the
+/// relations that a statement uses, and checks that the user may read or modify them. An instance
+/// serves one statement.
 ///
-/// Who may read a view may read its tables through it, for as long as the view's owner may; it is
-/// the owner, too, whom their policies are chosen for.
+/// A user who may read a view may read its tables through it, as long as the view's owner may. The
+/// owner also determines which policies of those tables apply.
 public final class ReadingGuard implements Catalog {
   private final CatalogView catalog;
   private final Authority authority;
@@ -64,17 +65,17 @@ public final class ReadingGuard implements Catalog {
   private final Map<String, Relation.Found> names = new HashMap<>();
   private final Map<Integer, Integer> calls = new HashMap<>();
 
-  /// Whom policies are chosen for; null if none are applied.
+  /// The role whose policies apply; null if no policies are applied.
   private @Nullable Authority subject;
 
   private boolean runs = true;
   private boolean policed;
   private boolean namesRowType;
 
-  /// What a view or a policy reads, and who has to be allowed to.
+  /// A privilege that a view, policy or aggregate needs, and the role that must have it.
   private record Indirect(Authority reader, Privilege privilege, int relation) {}
 
-  /// @param session whose user is to be allowed what is done, and whose log is told what is refused
+  /// @param session the session whose user is checked and whose audit log records denials
   public ReadingGuard(CatalogView catalog, SessionContext session) {
     this.catalog = catalog;
     this.authority = Authority.of(catalog.snapshot(), session);
@@ -83,31 +84,32 @@ public final class ReadingGuard implements Catalog {
     this.log = session.services().oversight();
   }
 
-  /// Says that what is bound will not be run as it is, so that it needs no policies.
+  /// Disables policies, for a statement that will not be executed as it is bound here.
   public ReadingGuard withoutPolicies() {
     subject = null;
     return this;
   }
 
-  /// Says that what is bound will not be run at all, so that it needs no privileges but those on
-  /// the schemas that it names.
+  /// Marks the statement as never executed, so that it needs privileges only on the schemas that it
+  /// names.
   public ReadingGuard withoutRunning() {
     runs = false;
     return withoutPolicies();
   }
 
-  /// Says that it is the query of a materialized view, whose rows are for that one's owner.
+  /// Marks the statement as the query of a materialized view, so that the policies for the view's
+  /// owner apply.
   public ReadingGuard refreshing(int view) {
     subject = Authority.ofOwner(catalog.snapshot(), view);
     return this;
   }
 
-  /// Returns what was checked and allowed.
+  /// Returns the accesses that were checked and allowed.
   public List<TableUse> uses() {
     return List.copyOf(uses);
   }
 
-  /// Requires a privilege on any column; those that are used are checked last.
+  /// Requires a privilege on at least one column. The columns actually used are checked last.
   private void require(Privilege privilege, RelationDescriptor relation) {
     audited(
         privilege, relation, () -> authority.requireOn(privilege, (int) relation.id(), List.of()));
@@ -133,7 +135,7 @@ public final class ReadingGuard implements Catalog {
     return ownColumns.getLast().value();
   }
 
-  /// The same for a relation that a view or a policy names.
+  /// Returns a collector of the columns used in a relation that a view or policy references.
   ColumnUse columnUse(Authority reader, RelationDescriptor relation, Command command) {
     indirectColumns.add(
         parts.note(new UsedColumns(reader, Privilege.valueOf(command.name()), relation)));
@@ -147,9 +149,8 @@ public final class ReadingGuard implements Catalog {
         .forEach(used ->
             audited(used.privilege, used.relation, () -> used.requireOf(authority, snapshot)));
     for (UsedColumns used : parts.running(indirectColumns)) {
-      // DML that names no column needs no SELECT through a view. But whoever may read only some
-      // columns
-      // must not test the others by the WHERE of a view of their own.
+      // DML that names no column needs no SELECT through a view. But a user who may read only some
+      // columns must not probe the others through the WHERE clause of their own view.
       if (used.user.mayOnAnyColumn(used.privilege, (int) used.relation.id())) {
         used.requireOf(used.user, snapshot);
       }
@@ -208,7 +209,8 @@ public final class ReadingGuard implements Catalog {
     return catalog.checkOption(view);
   }
 
-  /// Every role of the session may read a temporary view, so it lends no privileges.
+  /// Returns the role as which a view reads its relations. Every role of the session may read a
+  /// temporary view, so such a view confers no privileges.
   private Authority readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
             && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))
@@ -216,7 +218,7 @@ public final class ReadingGuard implements Catalog {
         : Authority.ofOwner(catalog.snapshot(), (int) view);
   }
 
-  /// Takes note of what a view or a policy names.
+  /// Records a relation that a view or policy references.
   @Nullable RelationDescriptor readBy(Authority reader, @Nullable RelationDescriptor found) {
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
       indirect.add(parts.note(new Indirect(reader, Privilege.SELECT, (int) found.id())));
@@ -249,7 +251,7 @@ public final class ReadingGuard implements Catalog {
     return subject == null ? null : policies(table, view, subject);
   }
 
-  /// @param otherwise whom they are for unless a view names the table
+  /// @param otherwise the role whose policies apply, unless the table is reached through a view
   @Nullable Policies policies(RelationDescriptor relation, long view, Authority otherwise) {
     if (!(catalog.snapshot().find((int) relation.id()) instanceof TableDescriptor table)
         || !table.security().enabled()) {
@@ -264,7 +266,7 @@ public final class ReadingGuard implements Catalog {
     return PolicyNames.policies(table, reader, this, catalog.snapshot());
   }
 
-  /// Takes note of a user's function that a name means.
+  /// Records a call of a user-defined function.
   void called(FunctionDescriptor function) {
     String schema = catalog.snapshot().schemaName(function.schema());
     uses.add(new TableUse(Privilege.EXECUTE, schema + "." + function.name()));
@@ -278,36 +280,36 @@ public final class ReadingGuard implements Catalog {
     return found;
   }
 
-  /// Returns {@link #relations} by how they were named.
+  /// Returns {@link #relations}, keyed by the names under which they were written.
   public Map<String, Relation.Found> names() {
     return Map.copyOf(names);
   }
 
-  /// Returns which stored relations have been named so far, by id, each once.
+  /// Returns the sorted, distinct ids of the stored relations referenced so far.
   public List<Integer> relations() {
     return read.stream().map(relation -> (int) relation.value().id()).distinct().sorted().toList();
   }
 
-  /// Returns the tables that running the statement may touch: by their names, through views, or by
-  /// foreign keys.
+  /// Returns the tables that the statement may access: directly, through views, or through foreign
+  /// keys.
   public List<Integer> tables() {
     return List.copyOf(tables);
   }
 
-  /// Returns those of {@link #tables} whose rows it may change; of a locking query, all.
+  /// Returns the {@link #tables} that the statement may modify; for a locking query, all of them.
   public List<Integer> written() {
     boolean locks =
         written.isEmpty() && Lists.any(uses(), use -> use.privilege() == Privilege.UPDATE);
     return List.copyOf(locks ? tables : written);
   }
 
-  /// Returns whether one of {@link #relations} is a session's own.
+  /// Returns whether one of the {@link #relations} is temporary.
   public boolean readsTemporary() {
     return relations().stream()
         .anyMatch(id -> SchemaDescriptor.isTemporary(catalog.snapshot().find(id)));
   }
 
-  /// Returns what finds the targets of changes, and takes note of the tables that these reach.
+  /// Wraps a resolver of DML targets, so that the tables that each target reaches are recorded.
   public Function<RelationDescriptor, Target> targets(Function<RelationDescriptor, Target> made) {
     return relation -> {
       Target target = made.apply(relation);
@@ -317,9 +319,9 @@ public final class ReadingGuard implements Catalog {
     };
   }
 
-  /// Checks that rows may be copied into a table, and tells so.
+  /// Checks that rows may be copied into a table, and records this in the audit log.
   ///
-  /// @param columns their `attnum`s
+  /// @param columns the `attnum`s of the target columns
   public void copiesInto(RelationDescriptor table, List<Integer> columns) {
     require(Privilege.INSERT, table);
     audited(
@@ -355,7 +357,8 @@ public final class ReadingGuard implements Catalog {
     requireColumns();
   }
 
-  /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
+  /// Checks the bound query of a materialized view. It reads as the view's owner, regardless of who
+  /// refreshes it.
   public void requireForRefresh(int view) {
     require(List.of());
     Authority owner = Authority.ofOwner(catalog.snapshot(), view);
@@ -364,7 +367,7 @@ public final class ReadingGuard implements Catalog {
         .forEach(
             relation -> owner.requireColumns(Privilege.SELECT, (int) relation.id(), List.of()));
     parts.running(ownColumns).forEach(used -> used.requireOf(owner, catalog.snapshot()));
-    // Policies ask who the current user is.
+    // Policies may depend on the current user.
     if (policed && !Objects.equals(owner.role(), authority.role())) {
       throw SqlError.unsupported(
               "refreshing another role's materialized view over tables with row-level security")
@@ -372,7 +375,7 @@ public final class ReadingGuard implements Catalog {
     }
   }
 
-  /// Checks a bound change.
+  /// Checks a bound DML statement.
   public void require(BoundChange change, List<BoundQuery.Changed> beside) {
     if (runs) {
       require(change);
@@ -384,7 +387,8 @@ public final class ReadingGuard implements Catalog {
     require(beside);
   }
 
-  /// Through views, each one's owner needs on the next what the user needs on the first.
+  /// Requires a privilege on a DML target. Through nested views, the user needs it on the first
+  /// view, and each view's owner needs it on the next relation.
   private void require(Privilege privilege, Target target) {
     List<Target.View> views = target.views();
     require(privilege, views.isEmpty() ? target.relation() : views.getFirst().relation());
@@ -416,7 +420,7 @@ public final class ReadingGuard implements Catalog {
         for (BoundChange.Merge.When when : merge.whens()) {
           switch (when.action()) {
             case BoundChange.Merge.Nothing _ -> {
-              // Needs no more than to look.
+              // Needs only SELECT.
             }
             case BoundChange.Merge.Remove _ -> require(Privilege.DELETE, table);
             case BoundChange.Merge.Replace _ -> require(Privilege.UPDATE, table);
@@ -452,7 +456,7 @@ public final class ReadingGuard implements Catalog {
     return type;
   }
 
-  /// Returns whether a name may have meant the type of a table's rows.
+  /// Returns whether a name may have resolved to a table's row type.
   public boolean namesRowType() {
     return namesRowType;
   }
@@ -494,7 +498,7 @@ public final class ReadingGuard implements Catalog {
     indirect.add(parts.note(new Indirect(authority, Privilege.EXECUTE, aggregate.id())));
   }
 
-  /// Returns the ids of the schemas of the users' functions that are called, by the calls' offsets.
+  /// Returns the schema id of each called user-defined function, keyed by the call's source offset.
   public Map<Integer, Integer> calls() {
     return Map.copyOf(calls);
   }

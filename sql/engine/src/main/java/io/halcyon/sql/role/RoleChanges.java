@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Runs statements on roles within a transaction's catalog.
+/// Executes role statements against a transaction's catalog.
 public final class RoleChanges {
   private static final String RESERVED = "42939";
   private static final String INVALID_GRANT = "0LP01";
@@ -93,7 +93,7 @@ public final class RoleChanges {
     };
   }
 
-  /// Returns the role that a statement means.
+  /// Resolves a role specification.
   public static RoleDescriptor role(
       CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
     String name =
@@ -172,8 +172,8 @@ public final class RoleChanges {
     return "ALTER ROLE";
   }
 
-  /// @param personal whether it is something that a role may change of itself
-  /// @throws SqlError 42501 if the user may not change a role
+  /// @param personal whether a role may make this change to itself
+  /// @throws SqlError 42501 if the user may not alter the role
   static void requireAltering(Authority authority, RoleDescriptor role, boolean personal) {
     boolean self = authority.role() != null && authority.role().id() == role.id();
     if (!self && !authority.isSuperuser() && authority.of(role).mayBeSuperuser()) {
@@ -184,7 +184,8 @@ public final class RoleChanges {
     }
   }
 
-  /// Returns a role with what options say of itself.
+  /// Returns the role with the attribute options applied. Membership options are handled
+  /// separately.
   private RoleDescriptor changed(RoleDescriptor role, List<Option> options) {
     EnumSet<Attribute> attributes = EnumSet.noneOf(Attribute.class);
     attributes.addAll(role.attributes());
@@ -241,10 +242,11 @@ public final class RoleChanges {
     return limit;
   }
 
-  /// Takes a password, or what `\password` of psql has made of one.
+  /// Returns the verifier for a plaintext password, or for one that psql's `\password` has already
+  /// hashed.
   ///
-  /// An unsupported hash leaves the role without a password. It is no error, since `pg_dumpall`
-  /// sets all other attributes of the role in the same statement.
+  /// An unsupported hash leaves the role without a password. This is not an error, because
+  /// `pg_dumpall` sets all other attributes of the role in the same statement.
   private @Nullable String verifier(RoleDescriptor role, Option.@Nullable Value value) {
     if (!(value instanceof Option.Text(String text)) || text.isEmpty()) {
       return null;
@@ -285,7 +287,7 @@ public final class RoleChanges {
     if (grant.adminOption()) {
       throw SqlError.unsupported("ADMIN OPTION", grant.at());
     }
-    // `pg_dumpall` names who has granted; that is not kept.
+    // `pg_dumpall` names the grantor. It must exist but is not stored.
     if (grant.grantedBy() != null) {
       var _ = role(catalog(), session, grant.grantedBy());
     }
@@ -298,7 +300,7 @@ public final class RoleChanges {
     return grant.grant() ? "GRANT ROLE" : "REVOKE ROLE";
   }
 
-  /// Makes a role a member of a group, or no member any more.
+  /// Adds a role to a group or removes it.
   private void join(RoleDescriptor given, RoleDescriptor group, boolean member) {
     Authority authority = authority();
     Authority ofGroup = authority.of(group);

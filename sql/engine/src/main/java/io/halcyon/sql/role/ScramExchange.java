@@ -26,7 +26,7 @@ public final class ScramExchange {
   private String begun = "";
   private String whole = "";
 
-  /// @param certificate that the server has shown; null without TLS
+  /// @param certificate the certificate that the server presented; null without TLS
   public ScramExchange(ScramVerifier verifier, @Nullable X509Certificate certificate) {
     this.certificateHash = certificate == null ? null : hash(certificate);
     this.verifier = verifier;
@@ -48,10 +48,11 @@ public final class ScramExchange {
     return certificateHash != null;
   }
 
-  /// Answers the client's first message.
+  /// Returns the response to the client's first message.
   ///
   /// @param bound whether the client has chosen the mechanism with channel binding
-  /// @return empty if it is malformed, or shows that the offer of binding was removed on its way
+  /// @return empty if the message is malformed, or shows that the offer of channel binding was
+  ///     stripped in transit
   public Optional<String> challenge(String first, boolean bound) {
     // gs2-cbind-flag "," [authzid] "," then the bare message: [m] n=user,r=nonce
     int comma = first.indexOf(',');

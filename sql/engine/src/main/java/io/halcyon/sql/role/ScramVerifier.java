@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What is stored of a password: enough to check one, not enough to log in (RFC 5802, RFC 7677).
-/// The text has PostgreSQL's form, `SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey`. Immutable.
+/// The stored form of a password, which suffices to verify it but not to log in (RFC 5802, RFC
+/// 7677). The text has PostgreSQL's format, `SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey`.
+/// Immutable.
 public final class ScramVerifier {
   static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
   private static final int ITERATIONS = 4_096;
@@ -31,7 +32,7 @@ public final class ScramVerifier {
     this.serverKey = serverKey;
   }
 
-  /// Makes the verifier of a password, with a salt of its own.
+  /// Creates the verifier of a password, with a random salt.
   public static ScramVerifier of(String password) {
     byte[] salt = Randomness.secret(2 * Long.BYTES);
     return of(password, salt, ITERATIONS);
@@ -51,13 +52,14 @@ public final class ScramVerifier {
         iterations, salt, storedKey, ScramFunctions.serverKey(MECHANISM, salted));
   }
 
-  /// Takes what a user sets as a password; empty if that is a hash that is not supported.
+  /// Returns the verifier for a plaintext password or a verifier's text; empty for an unsupported
+  /// hash.
   public static Optional<ScramVerifier> ofPasswordOrVerifier(String text) {
     return parse(text)
         .or(() -> PasswordHashes.isHash(text) ? Optional.empty() : Optional.of(of(text)));
   }
 
-  /// Reads a verifier; empty if the text is none, and so perhaps a password.
+  /// Parses a verifier. Returns empty if the text is not one, in which case it may be a password.
   public static Optional<ScramVerifier> parse(String text) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
@@ -82,12 +84,12 @@ public final class ScramVerifier {
     }
   }
 
-  /// Returns whether a password is the right one. Takes milliseconds of CPU, on purpose.
+  /// Returns whether a password is correct. This deliberately takes milliseconds of CPU.
   public boolean matches(String password) {
     return MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
   }
 
-  /// Returns the form that is stored.
+  /// Returns the stored form.
   public String text() {
     Base64.Encoder encoder = Base64.getEncoder();
     return "SCRAM-SHA-256$%d:%s$%s:%s"

@@ -13,7 +13,8 @@ import io.halcyon.sql.settings.StoredSettings;
 import io.halcyon.sql.table.DdlTransaction;
 import java.util.Map;
 
-/// Runs `ALTER ROLE … SET` and `ALTER DATABASE … SET`: what later sessions begin with.
+/// Executes `ALTER ROLE … SET` and `ALTER DATABASE … SET`, which set the defaults of later
+/// sessions.
 record SettingChanges(DdlTransaction transaction, SessionContext session, int level) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {

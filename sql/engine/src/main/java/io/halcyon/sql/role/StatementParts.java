@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Tells which parts of a statement can run: the statement itself, and each `WITH` query that a
-/// part reads which can run. Serves the binding of one statement.
+/// Determines which parts of a statement can execute: the statement itself, and every `WITH` query
+/// reachable from it. An instance serves the binding of one statement.
 final class StatementParts {
   private final Part root = new Part();
   private final IdentityHashMap<Object, Part> commonTables = new IdentityHashMap<>(0);
@@ -20,7 +20,7 @@ final class StatementParts {
     private final List<Part> reads = new ArrayList<>(0);
   }
 
-  /// Something that was noted while a part was bound.
+  /// A value recorded while a part was being bound.
   record Noted<T>(Part part, T value) {}
 
   <T> Noted<T> note(T value) {
@@ -45,7 +45,7 @@ final class StatementParts {
     return commonTables.computeIfAbsent(table, _ -> new Part());
   }
 
-  /// Returns what was noted in the parts that can run.
+  /// Returns the values recorded in the parts that can execute.
   <T> List<T> running(List<Noted<T>> all) {
     Set<Part> running = commonTables.isEmpty() ? Set.of(root) : reached();
     List<T> values = new ArrayList<>(all.size());

@@ -2,7 +2,7 @@ package io.halcyon.sql.role;
 
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 
-/// Something that a statement does with a table or view, and needs a privilege.
+/// A statement's access to a table, view or function, with the privilege that it needs.
 ///
-/// @param relation its name, with the schema
+/// @param relation the schema-qualified name
 public record TableUse(Privilege privilege, String relation) {}

@@ -36,7 +36,8 @@ final class UsedColumns implements ColumnUse {
     }
   }
 
-  /// @throws io.halcyon.sql.error.SqlError 42501 if a role lacks the privilege on one of them
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the role lacks the privilege on one of the
+  ///     columns
   void requireOf(Authority role, CatalogSnapshot catalog) {
     int id = (int) relation.id();
     if (role.may(privilege, id) || !(catalog.find(id) instanceof Relation stored)) {

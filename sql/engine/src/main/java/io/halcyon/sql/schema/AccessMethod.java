@@ -13,8 +13,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An access method that a statement can name, with what PostgreSQL allows for it. A definition is
-/// validated against this; {@link IndexMethod} says how the index is then kept.
+/// An index access method that a statement can name, with the features that PostgreSQL allows for
+/// it. Index definitions are validated against the access method; {@link IndexMethod} determines
+/// how the index is stored.
 enum AccessMethod {
   BTREE,
   HASH,
@@ -25,8 +26,8 @@ enum AccessMethod {
   HNSW,
   IVFFLAT;
 
-  /// @param name null for the default
-  /// @throws SqlError 42704 if there is none
+  /// @param name null for the default, `btree`
+  /// @throws SqlError 42704 if no access method has that name
   static AccessMethod named(@Nullable String name) {
     for (AccessMethod method : values()) {
       if (method.sqlName().equals(Objects.requireNonNullElse(name, "btree"))) {
@@ -41,7 +42,8 @@ enum AccessMethod {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// @throws SqlError 0A000 if the method cannot do what a definition asks for
+  /// @throws SqlError 0A000 if the index definition uses a feature that this method does not
+  ///     support
   void requireAbilities(TableStatement.CreateIndex create) {
     refuseIf(create.unique() && this != BTREE, "unique indexes");
     refuseIf(

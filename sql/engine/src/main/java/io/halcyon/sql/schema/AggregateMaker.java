@@ -32,12 +32,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE AGGREGATE`. Serves one statement.
+/// Executes one `CREATE AGGREGATE` statement.
 final class AggregateMaker {
   private static final Set<String> MEANINGFUL =
       Set.of("basetype", "sfunc", "stype", "initcond", "finalfunc", "finalfunc_extra");
 
-  /// They offer PostgreSQL other ways to compute the same result.
+  /// Attributes that only let PostgreSQL compute the same result in another way. They are ignored.
   private static final Set<String> OPTIMIZATIONS =
       Set.of(
           "sspace finalfunc_modify combinefunc serialfunc deserialfunc msfunc minvfunc mstype msspace mfinalfunc mfinalfunc_extra mfinalfunc_modify minitcond sortop parallel"
@@ -47,7 +47,7 @@ final class AggregateMaker {
   private final RoutineStatement.CreateAggregate create;
   private final Map<String, Option> options = new HashMap<>();
 
-  /// A transition or final function, and what it returns here.
+  /// A transition or final function, with its resolved result type.
   private record Step(Function function, SqlType result) {}
 
   AggregateMaker(Schema schema, RoutineStatement.CreateAggregate create) {
@@ -151,7 +151,8 @@ final class AggregateMaker {
     return state;
   }
 
-  /// Returns the name of a type or of a function, which the grammar does not tell apart.
+  /// Returns an option's value as the name of a type or function. The grammar does not distinguish
+  /// the two.
   private TypeName name(String option) {
     Option given = options.get(option);
     if (given == null) {
@@ -211,7 +212,8 @@ final class AggregateMaker {
     return step;
   }
 
-  /// Returns null unless a function takes values of some types without converting them.
+  /// Returns the function with its result type, or null unless it accepts the `given` types without
+  /// conversion.
   private static @Nullable Step taking(Function function, List<SqlType> given) {
     if (function.arguments().equals(given)) {
       return new Step(function, function.result());

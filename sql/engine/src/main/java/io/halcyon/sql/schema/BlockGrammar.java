@@ -6,12 +6,13 @@ import io.halcyon.sql.procedural.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the SQL in a block of PL/pgSQL, so that a slip is told when a function is made, and not
-/// when a rare branch of it is first taken. Stateless.
+/// Parses the SQL embedded in a PL/pgSQL block, so that a syntax error is reported when the
+/// function is created, not when a rare branch first runs. Stateless.
 final class BlockGrammar {
   private BlockGrammar() {}
 
-  /// @throws SqlError 42601, or 0A000 for what the parser knows to be missing here
+  /// @throws SqlError 42601 for a syntax error; 0A000 for a feature that the parser knows to be
+  ///     unsupported
   static void check(Step step) {
     switch (step) {
       case Step.Block(_, var declarations, var steps, var handlers, _) -> {

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Tells which texts of a table call a function, and not just another of its name, which may be
-/// somebody else's.
+/// Determines which stored expressions of a table call one specific function. A call of an overload
+/// does not count, because the overload may have a different owner.
 record CallsOf(Schema schema, FunctionDescriptor function, TableDescriptor table) {
-  /// @param text of a default, a check or an index
+  /// @param text the stored expression of a default, a check or an index
   boolean inExpression(String text) {
     return in(text, () -> UserCalls.in(List.of(expressions().bind(Texts.parse(text)))));
   }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE`, `ALTER`, `COMMENT ON` and `DROP COLLATION`.
+/// Executes `CREATE`, `ALTER`, `COMMENT ON` and `DROP COLLATION`.
 record CollationMaker(Schema schema) {
 
   String create(ObjectStatement.CreateCollation create) {
@@ -69,7 +69,8 @@ record CollationMaker(Schema schema) {
     return found;
   }
 
-  /// Columns and indexes keep their own versions until they are rebuilt.
+  /// Executes `REFRESH VERSION`. Columns and indexes keep their own collation versions until they
+  /// are rebuilt.
   String refresh(ObjectRef.Named object) {
     if (object.kind() == ObjectKind.DATABASE) {
       return new DatabaseMaker(schema).refreshCollation(object);
@@ -95,7 +96,7 @@ record CollationMaker(Schema schema) {
             : "version has not changed");
   }
 
-  /// Gives it another schema or name; null leaves either as it is.
+  /// Moves or renames a collation. A null schema or name stays unchanged.
   String move(ObjectRef object, @Nullable SchemaDescriptor to, @Nullable String newName) {
     CollationDescriptor old = find(object);
     int place = to == null ? old.schema() : to.id();
@@ -148,7 +149,7 @@ record CollationMaker(Schema schema) {
     List<String> left = new ArrayList<>();
     for (Descriptor user : schema.snapshot().dependents(collation.id())) {
       List<Use> uses = uses(user.id(), collation);
-      // Removing one may take others along.
+      // Removing one dependent may remove others, so the list is recomputed each time.
       while (cascade && !uses.isEmpty()) {
         schema.cascadesTo(uses.getFirst().described());
         uses.getFirst().removal().run();
@@ -168,7 +169,7 @@ record CollationMaker(Schema schema) {
     schema.transaction().edit().remove(collation.id());
   }
 
-  /// What `CASCADE` removes.
+  /// A dependent of the collation, with the action by which `CASCADE` removes it.
   private record Use(String described, Runnable removal) {}
 
   private List<Use> uses(int object, CollationDescriptor collation) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The options of `CREATE COLLATION`, and those of `CREATE DATABASE` that choose a locale.
+/// Parses the options of `CREATE COLLATION` and the locale options of `CREATE DATABASE`.
 final class CollationOptions {
   private static final Set<String> OF_COLLATIONS =
       Set.of("locale", "lc_collate", "lc_ctype", "provider", "deterministic", "version");
@@ -43,7 +43,7 @@ final class CollationOptions {
     return new CollationOptions(options).collation();
   }
 
-  /// Returns null for code point order.
+  /// Returns the collation of a new database, or null for code point order.
   static @Nullable Collation ofDatabase(List<Option> options) {
     Collation collation = new CollationOptions(options).database();
     return collation.linguistic() ? collation : null;
@@ -100,7 +100,7 @@ final class CollationOptions {
     return provider.equalsIgnoreCase("icu");
   }
 
-  /// Returns an option, or else `LOCALE`.
+  /// Returns the value of an option, falling back to that of `LOCALE`.
   private String required(String option) {
     String value = values.get(values.containsKey(option) ? option : "locale");
     if (value == null) {

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE … ADD COLUMN`. If all rows that are there get the same value, the catalog keeps it
-/// and they are not touched; else they are written anew.
+/// Executes `ALTER TABLE … ADD COLUMN`. If all existing rows get the same value, the catalog stores
+/// that value and the rows are not touched. Otherwise the table is rewritten.
 record ColumnAdder(Schema schema, TableDescriptor table) {
-  /// Adds the column, and returns its constraints, which are still to be added.
+  /// Adds the column and returns its constraints, which the caller must still add.
   List<Constraint> add(AlterAction.AddColumn add) {
     if (table.column(add.column().name()) != null) {
       schema.skipIf(
@@ -62,7 +62,7 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
         id);
   }
 
-  /// Puts the table with a new column, and decides what the rows that are there get.
+  /// Stores the descriptor with the new column and plans the column's value for existing rows.
   private void fill(TableDescriptor changed, int id) {
     ColumnDescriptor column = changed.columnById(id);
     BoundExpression value = value(changed, column);
@@ -73,7 +73,8 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
     }
     boolean varies = generated || (value != null && Volatile.is(value));
     Object constant = value == null || varies ? null : CompiledExpression.value(value, context());
-    // A value that the domain refuses is no error without rows: the first that is written tells.
+    // A value that violates the domain is not an error if the table is empty. The rewrite therefore
+    // reports it, at the first row.
     if (varies || !new DomainMaker(schema).allows(column.sqlType(), constant)) {
       plan.rewrite();
       schema.put(changed);
@@ -87,7 +88,8 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
     return Executor.contextWithoutTables(schema.session());
   }
 
-  /// Returns what the rows that are there get, over their columns; null for NULL.
+  /// Returns the expression that computes the new column from an existing row, or null if the value
+  /// is NULL.
   private @Nullable BoundExpression value(TableDescriptor changed, ColumnDescriptor column) {
     String text = column.defaultOrDomains();
     RelationDescriptor relation = changed.relation(schema.snapshot().schemaName(table.schema()));

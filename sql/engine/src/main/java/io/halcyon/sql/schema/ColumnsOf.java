@@ -16,9 +16,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Finds the columns that an expression over a table looks at.
+/// Finds the columns of a table that an expression references.
 final class ColumnsOf {
-  /// Which relation a `regclass` literal names does not matter for the columns.
+  /// Resolves every `regclass` literal to 0, because its relation does not affect the referenced
+  /// columns.
   private static final SessionServices ANY_RELATION =
       new SessionServices() {
         @Override
@@ -30,18 +31,18 @@ final class ColumnsOf {
   private final TableDescriptor table;
   private final Catalog catalog;
 
-  /// @param catalog where the types are that it names
+  /// @param catalog resolves the type names in the expression
   ColumnsOf(TableDescriptor table, Catalog catalog) {
     this.table = table;
     this.catalog = catalog;
   }
 
-  /// Returns their names, in the order in which they first come up.
+  /// Returns the names of the referenced columns, in order of first appearance.
   List<String> in(Expression expression) {
     return names(overRows().bind(expression));
   }
 
-  /// The same of what must be a condition.
+  /// Like {@link #in}, for an expression that must be boolean.
   List<String> inCondition(Expression condition) {
     return names(overRows().condition(condition));
   }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE TYPE … AS (…)`, and `ALTER TYPE` of attributes.
+/// Executes `CREATE TYPE … AS (…)` and the attribute actions of `ALTER TYPE`.
 record CompositeMaker(Schema schema) {
   String create(QualifiedName name, ObjectStatement.CompositeType body) {
     SchemaDescriptor place = schema.view().schemaForNew(name.parts());
@@ -41,7 +41,7 @@ record CompositeMaker(Schema schema) {
     return "CREATE TYPE";
   }
 
-  /// No value of it is stored, so there is none to be converted.
+  /// Alters the attributes. Composite values are never stored, so no data needs conversion.
   String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
     for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (other instanceof TableDescriptor && Dependencies.names(other, type)) {

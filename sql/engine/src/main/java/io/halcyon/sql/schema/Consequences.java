@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// What follows for other objects when one is dropped or changed. That needs rights on the one
-/// alone: else anybody could keep an owner from it by making something that depends on it.
+/// Records the cascading effects on other objects when a statement drops or alters an object. These
+/// effects need privileges only on the original object. Otherwise any user could block an owner's
+/// DDL by creating a dependent object.
 ///
-/// Differences are noted, not objects, so that whatever else the statement does to the same objects
-/// is still judged. Serves one statement.
+/// Descriptor diffs are recorded, not objects, so the statement's other changes to the same objects
+/// still undergo privilege checks. An instance serves one statement.
 final class Consequences {
   private final Schema schema;
   private final Map<Integer, Difference> allowed = new HashMap<>();
@@ -22,12 +23,13 @@ final class Consequences {
     this.schema = schema;
   }
 
-  /// Drops an object, or an index of it, as its owner may and the owner of its schema.
+  /// Drops an object or one of its indexes. The user must own the object or its schema.
   void ofDropping(int object, int place, Runnable drop) {
     of(user -> user.requireOwner(user.owns(place) ? place : object), drop);
   }
 
-  /// Changes an object as its owner may. What becomes of that one itself is still judged.
+  /// Alters an object that the user must own. The change to that object itself is not exempt from
+  /// privilege checks.
   void ofChanging(int object, Runnable change) {
     of(user -> user.requireOwner(object), change);
     if (!following) {
@@ -35,7 +37,10 @@ final class Consequences {
     }
   }
 
-  /// @param check throws if the user may not; not asked of what itself follows from another change
+  /// Runs a change and records its catalog diffs as exempt from privilege checks.
+  ///
+  /// @param check throws if the user lacks privileges; skipped if this change is itself a cascading
+  ///     effect
   void of(Consumer<Authority> check, Runnable change) {
     if (following) {
       change.run();
@@ -58,7 +63,7 @@ final class Consequences {
     return Objects.equals(first.now(), next.old()) ? new Difference(first.old(), next.now()) : next;
   }
 
-  /// Returns whether they are all that the statement has done to an object that was there before.
+  /// Returns whether the recorded effects are the statement's only change to a pre-existing object.
   boolean explain(Difference difference) {
     return difference.old() != null && difference.equals(allowed.get(difference.latest().id()));
   }

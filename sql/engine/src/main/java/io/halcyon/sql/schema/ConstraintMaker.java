@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts constraints on a table.
+/// Adds constraints to a table descriptor.
 final class ConstraintMaker {
   private final Schema schema;
   private TableDescriptor table;
@@ -73,10 +73,9 @@ final class ConstraintMaker {
     return column;
   }
 
-  /// Gives a new table its primary index: that of the primary key, or of a hidden column if there
-  /// is none.
+  /// Gives a new table its primary index, on the primary key or else on a hidden column.
   ///
-  /// @param distributeBy columns that decide the shard; empty for the first of the key
+  /// @param distributeBy the shard key columns; empty for the first column of the primary key
   void primaryKey(List<Constraint> constraints, List<String> distributeBy) {
     Constraint found = null;
     for (Constraint constraint : constraints) {
@@ -108,7 +107,7 @@ final class ConstraintMaker {
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
     columns.add(key);
     table = table.withColumns(columns, table.nextColumn() + 1);
-    // Nobody has asked for this name, so it is one that nobody will want for a table.
+    // The user did not ask for this index, so its name is unlikely to collide with a table name.
     String name =
         Names.relation(
             schema.snapshot(), table.schema(), taken(), table.name(), List.of(), "$rows");
@@ -217,7 +216,7 @@ final class ConstraintMaker {
     }
   }
 
-  /// Adds the index of a unique constraint; other constraints are left alone.
+  /// Adds the index of a unique constraint. Ignores other kinds of constraint.
   void addKey(Constraint constraint) {
     if (!(constraint.body() instanceof Constraint.Key key) || key.primary()) {
       return;
@@ -258,7 +257,7 @@ final class ConstraintMaker {
     add(index);
   }
 
-  /// Adds the index of an exclusion constraint; other constraints are left alone.
+  /// Adds the index of an exclusion constraint. Ignores other kinds of constraint.
   void addExclusion(Constraint constraint) {
     if (constraint.body() instanceof Constraint.Exclusion written) {
       List<String> columns =
@@ -276,7 +275,7 @@ final class ConstraintMaker {
     table = table.withIndexes(indexes, table.nextIndex() + 1);
   }
 
-  /// Adds the checks among constraints, those first that have a name.
+  /// Adds the check constraints among `constraints`, the named ones first.
   void checks(List<Constraint> constraints) {
     for (boolean named : new boolean[] {true, false}) {
       for (Constraint constraint : constraints) {
@@ -327,9 +326,9 @@ final class ConstraintMaker {
     return ids;
   }
 
-  /// Adds a foreign key; other constraints are left alone.
+  /// Adds a foreign key. Ignores other kinds of constraint.
   ///
-  /// @param validated whether the rows that there are will be looked at
+  /// @param validated whether existing rows will be validated
   void addForeignKey(Constraint constraint, boolean validated) {
     if (!(constraint.body() instanceof Constraint.ForeignKey key)) {
       return;
@@ -384,7 +383,8 @@ final class ConstraintMaker {
     table = table.withForeignKeys(keys);
   }
 
-  /// An action that does not change the columns that refer would leave orphans.
+  /// Rejects a referential action that cannot change the referencing columns, because it would
+  /// leave orphan rows.
   private static void requireActionsPossible(
       Constraint.ForeignKey key, List<ColumnDescriptor> columns) {
     for (String name : key.onDelete().columns()) {
@@ -407,7 +407,7 @@ final class ConstraintMaker {
     }
   }
 
-  /// Returns the table that a foreign key refers to.
+  /// Returns the table that a foreign key references.
   private TableDescriptor parent(QualifiedName name) {
     TableDescriptor parent = schema.stored(name);
     if (parent.materialized() != null) {

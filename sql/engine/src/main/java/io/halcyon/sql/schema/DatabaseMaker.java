@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// The statements about databases (docs/adr/0071).
+/// Executes DDL on databases (docs/adr/0071).
 record DatabaseMaker(Schema schema) {
-  /// Sessions that are ending get five seconds, as in PostgreSQL.
+  /// Sessions get five seconds to exit, as in PostgreSQL.
   private static final int LOOKS = 50;
 
   private static final double PAUSE_SECONDS = 0.1;
 
-  /// @param implicit whether the statement is not in a block
+  /// @param implicit whether the statement runs outside an explicit transaction
   String create(ObjectStatement.CreateDatabase create, boolean implicit) {
     requireNoBlock("CREATE DATABASE", implicit);
     requireMaking("create database");
@@ -61,7 +61,8 @@ record DatabaseMaker(Schema schema) {
     return "ALTER DATABASE";
   }
 
-  /// The first one may be renamed from within: there need not be another.
+  /// Renames a database. The default database may be renamed from one of its own sessions, because
+  /// it may be the only database.
   String rename(ObjectStatement.Rename rename) {
     DatabaseDescriptor database = owned(rename.object());
     requireMaking("rename database");
@@ -74,7 +75,8 @@ record DatabaseMaker(Schema schema) {
     return "ALTER DATABASE";
   }
 
-  /// Its schema `public` goes with it, as what `pg_database_owner` has does in PostgreSQL.
+  /// Changes the owner. Schema `public` follows if it had the same owner, like the objects of
+  /// `pg_database_owner` in PostgreSQL.
   String give(ObjectStatement.SetOwner set) {
     DatabaseDescriptor database = owned(set.object());
     requireMaking("change owner of database");
@@ -103,7 +105,7 @@ record DatabaseMaker(Schema schema) {
     return "COMMENT";
   }
 
-  /// Whatever is in it goes, whoever owns that.
+  /// Drops a database and all objects in it, regardless of their owners.
   String drop(ObjectStatement.DropDatabase drop, boolean implicit) {
     requireNoBlock("DROP DATABASE", implicit);
     if (schema.snapshot().database(drop.name()) == null) {
@@ -133,10 +135,10 @@ record DatabaseMaker(Schema schema) {
     return "DROP DATABASE";
   }
 
-  /// This guards against mistakes only. A session that comes afterwards is like any other that a
-  /// change of the schema meets: what it has not committed by then fails.
+  /// Waits until no other session uses the database. This only guards against mistakes. A session
+  /// that connects afterwards is treated as for any concurrent DDL: its uncommitted work fails.
   ///
-  /// @param force whether to end its sessions, and not to mind routers that do not answer
+  /// @param force whether to terminate the sessions and ignore routers that do not respond
   private void awaitUnused(DatabaseDescriptor database, boolean force) {
     SessionServices services = schema.session().services();
     for (int looks = 1; ; looks++) {

@@ -18,7 +18,7 @@ record DatabaseOptions(Schema schema, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
 
-  /// Returns whose a new database is to be.
+  /// Returns the owner of a new database.
   RoleSpec owner(Position at) {
     for (Option option : options) {
       if (option.name().equals("owner") && !isDefault(option)) {
@@ -28,9 +28,9 @@ record DatabaseOptions(Schema schema, List<Option> options) {
     return new RoleSpec(at, RoleSpec.Kind.CURRENT_USER, "");
   }
 
-  /// Returns a database with what they say.
+  /// Returns the descriptor with these options applied.
   ///
-  /// @param isNew whether it is being made
+  /// @param isNew whether the database is being created
   DatabaseDescriptor applyTo(DatabaseDescriptor database, boolean isNew) {
     DatabaseDescriptor changed = database;
     Set<String> seen = new HashSet<>();
@@ -62,7 +62,7 @@ record DatabaseOptions(Schema schema, List<Option> options) {
   private void check(Option option) {
     String value = text(option).toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     switch (option.name()) {
-      // The second is how PostgreSQL copies a template's files.
+      // `STRATEGY` selects how PostgreSQL copies a template's files.
       case "owner", "strategy" -> {}
       case "template" ->
           require(
@@ -76,7 +76,7 @@ record DatabaseOptions(Schema schema, List<Option> options) {
       case "is_template" ->
           require(!truth(option), option, "Databases cannot be used as templates.");
       case "oid" -> require(false, option, "Leave it out.");
-      // Every dump of a database names the locale of the machine that it comes from.
+      // Every database dump names the locale of its source machine, so these must be accepted.
       case "locale",
           "lc_collate",
           "lc_ctype",

@@ -9,12 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What is declared of one column must not contradict itself. Stateless.
+/// Rejects contradictory clauses in a column definition. Stateless.
 final class Declarations {
   private Declarations() {}
 
-  /// @param serial whether its type stands for a default and `NOT NULL`
-  /// @throws SqlError 42601
+  /// @param serial whether the column has a serial type, which implies a default and `NOT NULL`
+  /// @throws SqlError 42601 if clauses conflict
   static void requireConsistent(TableStatement.Column column, boolean serial, String table) {
     List<String> sources = new ArrayList<>();
     Set<Boolean> nullable = new HashSet<>();
@@ -32,7 +32,7 @@ final class Declarations {
           nullable.add(false);
         }
         default -> {
-          // Goes with everything.
+          // Other constraints conflict with nothing.
         }
       }
     }

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE DOMAIN` and `ALTER DOMAIN`.
+/// Executes `CREATE DOMAIN` and `ALTER DOMAIN`.
 final class DomainMaker {
   private final Schema schema;
   private final EnumMaker types;
@@ -41,7 +41,7 @@ final class DomainMaker {
     this.types = new EnumMaker(schema);
   }
 
-  /// Returns the domain of a name.
+  /// Returns the domain with the given name.
   static DomainDescriptor find(CatalogView view, QualifiedName name) {
     if (view.ownType(name.parts()) instanceof DomainDescriptor found) {
       return found;
@@ -97,7 +97,7 @@ final class DomainMaker {
           made = withDefault(made, value);
         }
         case Constraint.Collation _ -> {
-          // It is part of the type.
+          // The collation has already been applied to the type.
         }
         default -> made = withCheck(made, constraint);
       }
@@ -121,7 +121,7 @@ final class DomainMaker {
             schema, Printer.print(value), domain.name(), type, domain.modifier()));
   }
 
-  /// @throws SqlError if the constraint is none of domains
+  /// @throws SqlError if a domain cannot have this kind of constraint
   private DomainDescriptor withCheck(DomainDescriptor domain, Constraint constraint) {
     Expression condition =
         switch (constraint.body()) {
@@ -232,7 +232,7 @@ final class DomainMaker {
         "constraint \"%s\" of domain \"%s\" does not exist".formatted(name, domain.name()));
   }
 
-  /// Returns a domain with another name for one of its constraints.
+  /// Returns the domain with one of its constraints renamed.
   DomainDescriptor renamed(DomainDescriptor domain, String constraint, String newName) {
     List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
     checks.replaceAll(check -> check.name().equals(constraint) ? check.named(newName) : check);
@@ -242,9 +242,9 @@ final class DomainMaker {
     return domain.withChecks(checks);
   }
 
-  /// Requires that the values of all columns of a domain are those of another version of it.
+  /// Requires that the values in all columns of the domain satisfy the given version of it.
   ///
-  /// @param message for the names of a column and its table
+  /// @param message a format string that takes the column name and the table name
   private void requireMet(DomainDescriptor domain, String state, String message) {
     EvaluationContext context = Executor.contextWithoutTables(schema.session());
     SqlType type = domain.type(schema.snapshot().type(domain.type()), "");
@@ -280,7 +280,8 @@ final class DomainMaker {
         domain, RowExpressions.over(schema.view(), schema.session(), null).conditions(type));
   }
 
-  /// Returns whether a value of a type that may be a domain is one of it.
+  /// Returns whether a value satisfies the type's domain constraints; true if the type is not a
+  /// domain.
   boolean allows(SqlType type, @Nullable Object value) {
     try {
       if (type.domain() != null) {

@@ -38,9 +38,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// `DROP` and `TRUNCATE`.
+/// Executes `DROP` and `TRUNCATE`.
 final class Dropper {
-  /// Kinds of which no object is built in and none can be created, so that `IF EXISTS` skips all.
+  /// Object kinds that have no built-in objects and cannot be created, so `IF EXISTS` always skips
+  /// them.
   private static final Set<ObjectKind> UNSUPPORTED =
       EnumSet.of(
           ObjectKind.EVENT_TRIGGER,
@@ -66,7 +67,7 @@ final class Dropper {
       drop.objects().forEach(this::skipUnsupported);
       return "DROP " + drop.kind().words();
     }
-    // A name that came again would mean what is next on the search path.
+    // Duplicates are removed: a repeated name would resolve to the next match on the search path.
     for (ObjectRef object :
         drop.objects().stream()
             .distinct()
@@ -98,7 +99,8 @@ final class Dropper {
         new SqlError(SqlState.UNDEFINED_OBJECT, "%s \"%s\" does not exist".formatted(kind, name)));
   }
 
-  /// Partitions are dropped before their parents, which would take them along.
+  /// Returns the depth in a partition hierarchy. Partitions are dropped before their parents,
+  /// because dropping a parent also drops its partitions.
   private int depth(ObjectRef object) {
     return object instanceof ObjectRef.Named(_, _, QualifiedName name)
             && schema.view().find(name.parts()) instanceof TableDescriptor table
@@ -106,7 +108,8 @@ final class Dropper {
         : 0;
   }
 
-  /// `DROP OWNED`: relations first, then the types of their columns, then the schemas of both.
+  /// Executes `DROP OWNED`: drops relations first, then the types of their columns, then the
+  /// schemas of both.
   String dropOwned(RoleStatement.DropOwned drop) {
     List<Descriptor> owned =
         Owners.dispossess(schema.transaction(), schema.session(), drop.roles());
@@ -128,7 +131,8 @@ final class Dropper {
     }
   }
 
-  /// Removes the relations, functions and types among some objects, which may depend on each other.
+  /// Removes the relations, functions, types and collations among `objects`, which may depend on
+  /// each other.
   private void removeAll(List<Descriptor> objects, boolean cascade) {
     Set<Integer> together = new HashSet<>();
     objects.forEach(object -> together.add(object.id()));
@@ -142,7 +146,7 @@ final class Dropper {
         new FunctionEditor(schema).remove(function, cascade, together);
       }
     }
-    // A domain is younger than what it is over.
+    // Descending ids: a domain is always newer than its base type.
     for (Descriptor object :
         objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
       if (schema.snapshot().find(object.id()) instanceof OwnType type) {
@@ -194,7 +198,7 @@ final class Dropper {
         .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), together));
   }
 
-  /// Removes a relation with what belongs to it.
+  /// Removes a relation with its partitions and owned sequences.
   ///
   /// @param together relations that are removed in the same statement
   void remove(Relation relation, boolean cascade, Set<Integer> together) {
@@ -257,7 +261,7 @@ final class Dropper {
                 cascade,
                 dependents);
         default -> {
-          // Does not depend on relations.
+          // Other objects need no action here.
         }
       }
     }
@@ -275,7 +279,8 @@ final class Dropper {
     }
   }
 
-  /// Counts a view among those that go anyway: what reads it may be mentioned by it in turn.
+  /// Adds a view to the set of objects being dropped. This stops cycles: the view may itself
+  /// mention a relation that reads it.
   private static Set<Integer> along(Set<Integer> together, Relation relation) {
     if (relation.query() == null || together.contains(relation.id())) {
       return together;
@@ -285,7 +290,7 @@ final class Dropper {
     return all;
   }
 
-  /// Removes a relation because what it reads goes.
+  /// Removes a relation because a relation that it reads is being dropped.
   void cascadeTo(Relation dependent, Set<Integer> together) {
     schema.cascadesTo(dependent.described());
     remove(dependent, true, together);
@@ -301,7 +306,7 @@ final class Dropper {
     }
   }
 
-  /// Removes the sequences of a column that is gone.
+  /// Removes the sequences owned by a dropped column.
   void removeSequences(int table, int column, boolean cascade) {
     for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table)) {
       if (sequence.ownerColumn() == column) {
@@ -310,19 +315,19 @@ final class Dropper {
     }
   }
 
-  /// Removes the foreign keys that need an index, because it goes.
+  /// Removes the foreign keys that depend on an index that is being dropped.
   ///
-  /// @param part the index or its constraint, in words
-  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  /// @param part describes the index or its constraint in messages
+  /// @throws SqlError 2BP01 if there are any and `cascade` is false
   void removeKeysTo(TableDescriptor table, IndexDescriptor index, String part, boolean cascade) {
     String needed = "index " + index.name();
     requireNone(keysTo(table, key -> key.index() == index.number(), needed, cascade), part);
   }
 
-  /// Removes the foreign keys that refer to a column, and the views, triggers and policies that
-  /// read it, because it goes.
+  /// Removes the dependents of a column that is being dropped: referencing foreign keys, views,
+  /// triggers and policies.
   ///
-  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  /// @throws SqlError 2BP01 if there are any and `cascade` is false
   void removeUsesOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
     String part = "column %s of table %s".formatted(column.name(), table.name());
     List<String> dependents =
@@ -342,7 +347,8 @@ final class Dropper {
     requireNone(dependents, part);
   }
 
-  /// Removes some of the foreign keys that refer to a table if `cascade`, else names them.
+  /// Removes the matching foreign keys that reference a table if `cascade` is set; otherwise
+  /// returns their descriptions.
   private List<String> keysTo(
       TableDescriptor table,
       Predicate<ForeignKeyDescriptor> needing,
@@ -360,7 +366,7 @@ final class Dropper {
     return dependents;
   }
 
-  /// Returns what reads a view, and what reads that.
+  /// Returns descriptions of the views that depend on a relation, directly or transitively.
   private List<String> viewsOf(Relation read, Set<Integer> together) {
     List<String> found = new ArrayList<>();
     for (Descriptor other : schema.snapshot().dependents(read.id())) {
@@ -470,7 +476,8 @@ final class Dropper {
     StorageNumbers.drop(schema.transaction().storage(), table, index);
   }
 
-  /// Empties tables: they get new keys, and the rows under the old ones are removed later.
+  /// Executes `TRUNCATE`. Each table gets a new storage id, and the rows under the old id are
+  /// purged later.
   String truncate(DataStatement.Truncate truncate) {
     Set<Integer> chosen = new HashSet<>();
     List<TableDescriptor> tables = new ArrayList<>();

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// `CREATE TYPE … AS ENUM`, and what changes the values of one.
+/// Executes `CREATE TYPE … AS ENUM` and the statements that add or rename enum labels.
 final class EnumMaker {
   private static final int LABEL_BYTES_MAX = 63;
 
@@ -45,7 +45,7 @@ final class EnumMaker {
     String name = create.name().last();
     SchemaDescriptor place = schema.view().schemaForNew(create.name().parts());
     requireFree(place.id(), name);
-    // One id for the type, one for its arrays, one for each value.
+    // One id for the type, one for its array type and one for each label.
     int first = schema.transaction().ids().take(texts.size() + 2);
     List<Label> labels = new ArrayList<>();
     Set<String> known = new HashSet<>();
@@ -62,7 +62,7 @@ final class EnumMaker {
     return "CREATE TYPE";
   }
 
-  /// @throws SqlError if there is a type of that name, or a relation, whose rows are a type
+  /// @throws SqlError if a type has that name, or a relation does, whose row type would collide
   void requireFree(int place, String name) {
     if (schema.snapshot().ownType(place, name) != null
         || schema.snapshot().relation(place, name) != null) {
@@ -77,7 +77,7 @@ final class EnumMaker {
     }
   }
 
-  /// Returns the enum of a name.
+  /// Returns the enum with the given name.
   EnumDescriptor find(QualifiedName name) {
     if (schema.view().ownType(name.parts()) instanceof EnumDescriptor found) {
       return found;
@@ -111,7 +111,8 @@ final class EnumMaker {
     return "ALTER TYPE";
   }
 
-  /// Returns a place between two neighbours: those that there are keep theirs, as rows have them.
+  /// Returns a sort position between two neighbouring labels. Existing labels keep their positions,
+  /// because rows store them.
   private static double between(List<Label> labels, int at, Position where) {
     double above = at == labels.size() ? Double.NaN : labels.get(at).place();
     double below = at == 0 ? Double.NaN : labels.get(at - 1).place();
@@ -166,7 +167,7 @@ final class EnumMaker {
     }
   }
 
-  /// Returns a table whose texts name the values of a type as these are called now.
+  /// Returns the table with its stored expressions rewritten to use the type's new labels.
   private TableDescriptor keepingValues(
       TableDescriptor table, OwnType type, CatalogSnapshot before) {
     SessionContext session = SessionContext.FOR_TEXTS;
@@ -221,7 +222,7 @@ final class EnumMaker {
         SqlState.DUPLICATE_OBJECT, "enum label \"%s\" already exists".formatted(label));
   }
 
-  /// Puts a changed type in place of the old one, for the tables that have columns of it too.
+  /// Stores a changed type and raises the version of every table that has a column of it.
   void changed(OwnType type) {
     Runnable change =
         () -> {

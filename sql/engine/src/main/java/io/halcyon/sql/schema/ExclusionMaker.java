@@ -16,11 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// `EXCLUDE`: the index that an exclusion constraint is
+/// Builds the index that implements an `EXCLUDE` constraint
 /// (docs/internals/sql-execution.md#constraints).
 record ExclusionMaker(Schema schema, TableDescriptor table) {
 
-  /// Returns the table's next index.
+  /// Returns the constraint's index, numbered as the table's next index.
   IndexDescriptor index(Constraint constraint, Constraint.Exclusion written, String name) {
     AccessMethod method = AccessMethod.named(written.method());
     method.refuseIf(

@@ -15,14 +15,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of tables and domains whose expressions name an object that is being dropped. Each
-/// method returns their descriptions, or removes them and returns none if `cascade` is set.
+/// Finds the parts of tables and domains whose stored expressions reference an object that is being
+/// dropped. Each method returns their descriptions. If `cascade` is set, it removes them instead
+/// and returns an empty list.
 ///
-/// @param names whether a stored expression names the object
+/// @param names tests whether a stored expression references the object
 record ExpressionUses(Schema schema, Predicate<String> names, boolean cascade) {
-  /// Looks at all tables and domains that depend on the object.
+  /// Processes all tables and domains that depend on the object.
   ///
-  /// @param what the object, in words
+  /// @param what describes the object in messages
   /// @param together objects that are removed in the same statement
   List<String> removeAll(int object, String what, Set<Integer> together) {
     List<String> parts = new ArrayList<>();
@@ -44,7 +45,8 @@ record ExpressionUses(Schema schema, Predicate<String> names, boolean cascade) {
     return Lists.map(parts, part -> part + " depends on " + what);
   }
 
-  /// A default takes its whole domain along, as in PostgreSQL.
+  /// Processes a domain. If its default references the object, the whole domain is dropped, as in
+  /// PostgreSQL.
   List<String> removeFrom(DomainDescriptor domain, Set<Integer> together) {
     boolean whole = in(domain.defaultText());
     List<CheckDescriptor> checks = Lists.filter(domain.checks(), each -> in(each.condition()));
@@ -66,7 +68,8 @@ record ExpressionUses(Schema schema, Predicate<String> names, boolean cascade) {
     return List.of();
   }
 
-  /// @param triggers and `policies` select those that need the object
+  /// @param triggers selects the triggers that depend on the object
+  /// @param policies selects the policies that depend on the object
   List<String> removeFrom(
       TableDescriptor table, Predicate<TriggerDescriptor> triggers, Predicate<Policy> policies) {
     List<String> parts = new ArrayList<>();

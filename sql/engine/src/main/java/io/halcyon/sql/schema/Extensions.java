@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The statements about extensions, which migrations and dumps begin with. There is nothing to
-/// install or remove (see {@link Extension}); a schema only notes those that were asked for, so
-/// that dumps have them.
+/// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
+/// in, so nothing is installed or removed (see {@link Extension}). A schema only records the
+/// extensions created in it, so that dumps include them.
 record Extensions(Schema schema) {
   String create(ObjectStatement.CreateExtension create) {
     Extension extension = Extension.named(create.name()).orElseThrow(() -> missing(create.name()));

@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What follows the signature in `CREATE FUNCTION` and `ALTER FUNCTION`. Owned by one thread.
+/// The attributes that follow the signature in `CREATE FUNCTION` and `ALTER FUNCTION`. Not
+/// thread-safe.
 final class FunctionAttributes {
   Volatility volatility;
   boolean strict;
@@ -21,7 +22,7 @@ final class FunctionAttributes {
   @Nullable String language;
   @Nullable String body;
 
-  /// @param before what holds where nothing is said; null for a new function
+  /// @param before supplies the attributes that the statement omits; null for a new function
   FunctionAttributes(
       Schema schema,
       List<Option> attributes,
@@ -65,7 +66,7 @@ final class FunctionAttributes {
       case "security definer" -> definer = true;
       case "security invoker" -> definer = false;
       case "not leakproof" -> {
-        // So are all.
+        // No user-defined function is leakproof.
       }
       case "cost", "rows", "parallel", "leakproof" ->
           schema.remark(words + " of a function has no effect here");

@@ -24,9 +24,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// What a function must be like to be made, or to take the place of another.
+/// Validates a function definition, and that it may replace an existing one.
 record FunctionChecks(Schema schema) {
-  /// Only the grammar of the body is checked, and not even that while a dump is restored.
+  /// Validates a definition. The body is checked only for syntax. With `check_function_bodies` off,
+  /// as during the restore of a dump, an error in the body is only a notice.
   void check(FunctionDescriptor function) {
     if (function.result() == Types.TRIGGER.oid() && function.language() == Language.SQL) {
       throw invalid("SQL functions cannot return type trigger");
@@ -80,7 +81,7 @@ record FunctionChecks(Schema schema) {
     }
   }
 
-  /// The arguments of a call must tell what a polymorphic type stands for.
+  /// Requires that the arguments of a call determine a polymorphic type.
   private void requireDetermined(FunctionDescriptor function, int oid) {
     SqlType type = schema.snapshot().type(oid);
     if (Polymorphism.isPolymorphic(type)
@@ -112,7 +113,7 @@ record FunctionChecks(Schema schema) {
     }
   }
 
-  /// Those who call it have gone by its signature.
+  /// Requires a replacement to keep the signature on which existing callers rely.
   static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
     if (!old.kind().equals(made.kind())) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")

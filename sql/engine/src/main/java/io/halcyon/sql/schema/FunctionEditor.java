@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER`, `DROP` and `COMMENT` of functions and procedures.
+/// Executes `ALTER`, `DROP` and `COMMENT` for functions and procedures.
 record FunctionEditor(Schema schema) {
   static boolean edits(ObjectKind kind) {
     return kind == ObjectKind.FUNCTION
@@ -39,13 +39,13 @@ record FunctionEditor(Schema schema) {
         || kind == ObjectKind.AGGREGATE;
   }
 
-  /// Returns the function that a statement speaks of.
+  /// Returns the function that a statement refers to.
   FunctionDescriptor find(ObjectRef object) {
     return new RoutineLookup(schema.view()).find(object);
   }
 
-  /// Puts a function in, new or changed. It must not take the calls that views and defaults make of
-  /// another of its name: they would hand it what its maker may not see.
+  /// Stores a new or changed function. It must not capture calls that views and defaults make to
+  /// another overload, because they would pass it data that its creator may not see.
   void put(FunctionDescriptor function) {
     List<FunctionDescriptor> others =
         Lists.filter(
@@ -68,7 +68,8 @@ record FunctionEditor(Schema schema) {
         }
       }
     }
-    // They have meant a cast, or an extension's function, which is found in any schema.
+    // Existing calls of this name resolved to a cast, or to an extension's function, which is
+    // visible in every schema.
     List<Descriptor> taken = known ? List.of() : callers(function);
     if (!taken.isEmpty()) {
       throw SqlError.unsupported(
@@ -77,7 +78,7 @@ record FunctionEditor(Schema schema) {
     }
   }
 
-  /// Returns the views, tables and domains whose texts call a function.
+  /// Returns the views, tables and domains whose stored SQL calls a function.
   private List<Descriptor> callers(FunctionDescriptor function) {
     CatalogSnapshot catalog = schema.snapshot();
     boolean only = catalog.routines().named(function.schema(), function.name()).size() == 1;
@@ -88,7 +89,7 @@ record FunctionEditor(Schema schema) {
             .toList();
   }
 
-  /// Returns the ids of the functions that an object's texts mean by now.
+  /// Returns the ids of the functions to which an object's stored SQL currently resolves.
   private Set<Integer> bound(Descriptor object) {
     Soundness binder = new Soundness(schema);
     return switch (object) {
@@ -142,7 +143,7 @@ record FunctionEditor(Schema schema) {
     return "COMMENT";
   }
 
-  /// Gives it another name, or puts it into another schema; null for what stays.
+  /// Moves or renames a function. A null schema or name stays unchanged.
   String move(ObjectRef object, @Nullable SchemaDescriptor place, @Nullable String name) {
     FunctionDescriptor old = find(object);
     FunctionDescriptor moved =
@@ -182,7 +183,7 @@ record FunctionEditor(Schema schema) {
       }
     }
     Set<Integer> together = Set.copyOf(Lists.map(named, FunctionDescriptor::id));
-    // One may take another along, so all rights are checked first.
+    // Dropping one function may cascade to another, so all privileges are checked first.
     named.forEach(each -> schema.consequences().ofDropping(each.id(), each.schema(), () -> {}));
     schema
         .consequences()
@@ -190,10 +191,10 @@ record FunctionEditor(Schema schema) {
     return "DROP " + drop.kind().words();
   }
 
-  /// Removes those that have the rows of a relation or a type in their signature, because that
-  /// goes; without `cascade` it only names them.
+  /// Removes the functions whose signatures use a type or row type that is being dropped. Without
+  /// `cascade`, only returns their descriptions.
   ///
-  /// @param what goes, in words
+  /// @param what describes the dropped object in messages
   /// @param together objects that are removed in the same statement
   List<String> removeWith(
       int needed,
@@ -220,9 +221,10 @@ record FunctionEditor(Schema schema) {
     return dependents;
   }
 
-  /// Removes a function, unless it has gone with something else.
+  /// Removes a function, unless a cascade has already removed it.
   ///
-  /// @param cascade whether the triggers, views, defaults, checks and indexes go, too, that call it
+  /// @param cascade whether to also drop the triggers, views, defaults, checks and indexes that
+  ///     call it
   /// @param together objects that are removed in the same statement
   void remove(FunctionDescriptor function, boolean cascade, Set<Integer> together) {
     if (schema.snapshot().find(function.id()) == null) {
@@ -235,7 +237,7 @@ record FunctionEditor(Schema schema) {
       boolean calls = callers.contains(object);
       boolean goes = together.contains(object.id());
       switch (schema.snapshot().find(object.id())) {
-        // It is removed later, and may be what this function is being removed for.
+        // The relation is removed later, and its removal may be the cause of this one.
         case Relation _ when goes -> {}
         case Relation view when calls && view.query() != null && cascade ->
             new Dropper(schema).cascadeTo(view, together);
@@ -271,7 +273,8 @@ record FunctionEditor(Schema schema) {
     }
   }
 
-  /// Returns the triggers of a view that would have to be removed; none if `cascade` has done it.
+  /// Returns descriptions of the view's triggers that use the function. With `cascade`, removes
+  /// them and returns an empty list.
   private List<String> removeTriggers(
       ViewDescriptor view, FunctionDescriptor function, boolean cascade) {
     List<String> parts = new ArrayList<>();
@@ -289,7 +292,8 @@ record FunctionEditor(Schema schema) {
     return List.of();
   }
 
-  /// Returns what would have to be removed of a table; nothing if `cascade` has done it.
+  /// Returns descriptions of the table's parts that use the function. With `cascade`, removes them
+  /// and returns an empty list.
   private List<String> removeUses(
       TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
     CallsOf of = new CallsOf(schema, function, table);

@@ -38,11 +38,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
+/// Executes `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
 record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
   private static final int PARAMETERS_MAX = 100;
 
-  /// @param rowsOf id of the relation whose rows it is; 0 for none
+  /// @param rowsOf the id of the relation whose row type is returned; 0 for none
   private record Result(int type, int rowsOf) {}
 
   String run() {
@@ -121,7 +121,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     };
   }
 
-  /// One that is written in SQL itself is kept like any other.
+  /// Returns the body as text. A SQL-standard body (`RETURN` or `BEGIN ATOMIC`) is stored like a
+  /// quoted one.
   private String body(FunctionAttributes attributes) {
     if ((attributes.body == null) == (create.body() == null)) {
       throw invalid(
@@ -213,7 +214,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), null);
     BoundExpression bound =
         expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
-    // It is bound with each call that leaves it out, and so could be without end.
+    // The default is bound for each call that omits the argument, so binding could recurse forever.
     if (!UserCalls.in(List.of(bound)).isEmpty()) {
       throw SqlError.unsupported(
           "a user-defined function in the default of a parameter", value.at());
@@ -235,7 +236,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     return type;
   }
 
-  /// Returns the OID of what goes out otherwise than as the fields of the one result.
+  /// Returns the OID of an output parameter's or result's type. Row types need a cluster version
+  /// that supports them there.
   private int given(SqlType type) {
     if (type.isRow()
         || type.elementOid() == Types.RECORD.oid()

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Makes columns identities, changes them, and makes them plain again.
+/// Adds, alters and drops the identity property of columns.
 final class Identities {
   private final Schema schema;
 
@@ -22,7 +22,7 @@ final class Identities {
     this.schema = schema;
   }
 
-  /// Returns a table one of whose columns takes its values from a sequence of its own from now on.
+  /// Returns the table with the column turned into an identity column, and creates its sequence.
   TableDescriptor add(TableDescriptor table, ColumnDescriptor column, AlterAction.AddIdentity add) {
     String problem =
         column.generated() != Generated.NO
@@ -54,7 +54,7 @@ final class Identities {
     return table.changing(column.id(), known -> known.withDefault(next, kind));
   }
 
-  /// Changes an identity's sequence, and returns its table as it is to be.
+  /// Alters an identity column's sequence and returns the updated table.
   TableDescriptor alter(TableDescriptor table, ColumnDescriptor column, List<Option> changes) {
     SequenceDescriptor sequence = sequence(table, column);
     Generated kind = column.generated();
@@ -76,7 +76,7 @@ final class Identities {
     return table.changing(column.id(), _ -> altered);
   }
 
-  /// Makes an identity a column without a default, and removes its sequence.
+  /// Turns an identity column into a plain column without a default, and drops its sequence.
   void drop(TableDescriptor table, ColumnDescriptor column) {
     SequenceDescriptor sequence = sequence(table, column);
     TableDescriptor plain =
@@ -85,7 +85,8 @@ final class Identities {
     new Dropper(schema).remove(sequence, false, Set.of());
   }
 
-  /// @throws SqlError if it is the sequence of an identity, which stays with its column
+  /// @throws SqlError if the sequence belongs to an identity column, from which it cannot be
+  ///     detached
   void requireUnbound(SequenceDescriptor sequence) {
     if (schema.snapshot().find(sequence.ownerTable()) instanceof TableDescriptor table
         && feeds(sequence, table.columnById(sequence.ownerColumn()))) {

@@ -7,7 +7,8 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Set;
 
-/// Tells whether an expression always gives the same for the same row. Stateless.
+/// Determines whether an expression is immutable, that is, always has the same result for the same
+/// row. Stateless.
 final class Immutable {
   /// Functions that cast their arguments to text, and so are as stable as these casts.
   private static final Set<String> OF_TEXTS =
@@ -39,8 +40,9 @@ final class Immutable {
     return isReadAlike(type) || type.equals(Types.TIME) || type.equals(Types.TIMETZ);
   }
 
-  /// The texts of dates, times and intervals depend on the session, those of enums and of names of
-  /// objects on the catalog. Arrays, rows and ranges count as if they had such parts.
+  /// Returns whether text input of the type is immutable. It depends on the session for dates,
+  /// times and intervals, and on the catalog for enums and object names. Arrays, rows and ranges
+  /// are assumed to contain such values.
   private static boolean isReadAlike(SqlType type) {
     return "DTE".indexOf(type.category()) < 0
         && !type.isArray()

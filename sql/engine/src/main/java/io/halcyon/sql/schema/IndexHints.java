@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// `ALTER INDEX` with statistics targets and storage parameters. Like {@link StorageHints}, they
-/// are validated and have no effect.
+/// Executes `ALTER INDEX` with statistics targets and storage parameters. Like {@link
+/// StorageHints}, they are validated and have no effect.
 record IndexHints(Schema schema) {
-  /// Runs a statement if it gives an existing index nothing but hints; returns whether it does.
+  /// Executes the statement if it only sets hints on an existing index. Returns whether it did.
   boolean accept(TableStatement.AlterTable alter) {
     List<String> name = alter.name().parts();
     boolean mayBeIndex =
@@ -56,7 +56,8 @@ record IndexHints(Schema schema) {
       new StorageHints(schema).reset(action.options());
       return;
     }
-    // The access method that was asked for is not stored: any that leads to such an index counts.
+    // The declared access method is not stored, so the parameters of any method that yields such an
+    // index are accepted.
     Stream<AccessMethod> methods =
         index.inverted()
             ? Stream.of(AccessMethod.GIN, AccessMethod.GIST)

@@ -25,8 +25,8 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `CREATE INDEX`: the index as the catalog has it. Its entries are a {@link
-/// io.halcyon.sql.table.RowWork}.
+/// Executes the catalog change of `CREATE INDEX`. A {@link io.halcyon.sql.table.RowWork} backfills
+/// the entries.
 final class IndexMaker {
   private final Schema schema;
 
@@ -34,7 +34,7 @@ final class IndexMaker {
     this.schema = schema;
   }
 
-  /// @param implicit whether the statement is a transaction of its own
+  /// @param implicit whether the statement runs in autocommit mode
   String create(TableStatement.CreateIndex create, boolean implicit) {
     if (create.concurrently() && !implicit) {
       throw new SqlError(
@@ -50,7 +50,7 @@ final class IndexMaker {
     return add(create);
   }
 
-  /// Puts an index into the catalog, without entries.
+  /// Adds an index to the catalog without planning a backfill.
   String add(TableStatement.CreateIndex create) {
     IndexMethod method = IndexMethod.of(create, schema);
     TableDescriptor table = schema.stored(create.table().name());
@@ -67,8 +67,8 @@ final class IndexMaker {
     return "CREATE INDEX";
   }
 
-  /// `REINDEX`: the rows are an index too, so the whole table is written anew. Only a vector index
-  /// is rebuilt by itself.
+  /// Executes `REINDEX`. Rows are stored in the primary index, so the whole table is rewritten.
+  /// Only a vector index can be rebuilt separately.
   String rebuild(MaintenanceStatement.Reindex reindex) {
     if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
       throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
@@ -108,13 +108,13 @@ final class IndexMaker {
     StorageNumbers.drop(schema.transaction().storage(), table, index);
   }
 
-  /// Returns what an element adds to the name of an index.
+  /// Returns the part that an element contributes to a generated index name.
   static String nameOf(IndexElement element) {
     String name = ColumnNames.of(element.expression());
     return name.equals("?column?") ? "expr" : name;
   }
 
-  /// Returns the next index of a table.
+  /// Returns the descriptor of the new index, numbered as the table's next index.
   IndexDescriptor described(
       TableStatement.CreateIndex create, IndexMethod method, TableDescriptor table) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
@@ -168,7 +168,7 @@ final class IndexMaker {
                 false,
                 false,
                 List.of(),
-                // An inverted index is local in any case.
+                // An inverted index is always local.
                 LocalOption.of(create) && method == IndexMethod.BTREE));
     requireKeyTypes(table, index);
     return index;
@@ -219,7 +219,8 @@ final class IndexMaker {
     return new IndexDescriptor.Part(0, text, bound.type().oid(), descending, nullsFirst);
   }
 
-  /// Returns the text of an expression, which must give the same whenever an entry is looked for.
+  /// Returns the stored text of an index expression. It must be immutable, because entries are
+  /// found by recomputing it.
   private String kept(Expression written, BoundExpression bound, String what, Position at) {
     if (!Immutable.is(bound)) {
       throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what));
@@ -255,9 +256,10 @@ final class IndexMaker {
     }
   }
 
-  /// Returns an index with its place on shards: with its rows, if its keys contain, one after the
-  /// other, the columns by which these are distributed, as those of inverted and local indexes do;
-  /// else by the first part of its keys, as is that of any exclusion constraint.
+  /// Returns the index with its shard key chosen. Entries are colocated with their rows if the
+  /// index key contains the table's shard key columns consecutively, as the keys of inverted and
+  /// local indexes always do. Otherwise, and for every exclusion constraint, entries are
+  /// distributed by the first key part.
   static IndexDescriptor placed(TableDescriptor table, IndexDescriptor index) {
     IndexDescriptor primary = table.primary();
     int count = primary.partCount();

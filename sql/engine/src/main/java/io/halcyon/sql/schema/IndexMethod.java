@@ -15,14 +15,15 @@ import io.halcyon.sql.type.Types;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How an index is kept, whichever of PostgreSQL's access methods was asked for.
+/// The structure in which an index is stored, regardless of the PostgreSQL access method that the
+/// statement names.
 enum IndexMethod {
   BTREE,
   GIN,
   HNSW,
   IVFFLAT;
 
-  /// Returns it as the method of a vector index; null if it is none.
+  /// Returns the corresponding vector index method, or null if this is not one.
   VectorIndexOptions.@Nullable Method ofVectors() {
     return switch (this) {
       case HNSW -> VectorIndexOptions.Method.HNSW;
@@ -31,9 +32,9 @@ enum IndexMethod {
     };
   }
 
-  /// Returns the one that finds all that a statement's would.
+  /// Returns the method that supports every lookup of the requested access method.
   ///
-  /// @throws SqlError 0A000 if there is none, or it cannot do what else is said
+  /// @throws SqlError 0A000 if there is none, or it lacks a feature that the statement uses
   static IndexMethod of(TableStatement.CreateIndex create, Schema schema) {
     AccessMethod asked = AccessMethod.named(create.method());
     asked.requireAbilities(create);
@@ -86,7 +87,8 @@ enum IndexMethod {
         .type();
   }
 
-  /// Returns a part with its operator class; {@link VectorIndexDefinition} gives that of vectors.
+  /// Returns the key part with its operator class. For vectors, {@link VectorIndexDefinition} sets
+  /// the class.
   IndexDescriptor.Part classed(
       IndexDescriptor.Part part,
       IndexElement element,

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a table its primary key, takes it away, or makes a key of an index.
+/// Adds or drops a table's primary key, or turns an existing index into a key constraint.
 ///
-/// Rows are stored by their primary key, or by a hidden one. So each change of it writes them anew,
-/// with all indexes; the old ones are purged behind.
+/// Rows are stored under their primary key, or under a hidden key. Every primary key change
+/// therefore rewrites the table and all its indexes. The old data is purged in the background.
 final class KeyChanger {
   private final Schema schema;
 
@@ -25,7 +25,7 @@ final class KeyChanger {
     this.schema = schema;
   }
 
-  /// `ADD PRIMARY KEY`.
+  /// Executes `ADD PRIMARY KEY`.
   void add(TableDescriptor table, Constraint constraint, List<String> distributeBy) {
     Constraint.Key key = (Constraint.Key) constraint.body();
     requireNoKey(table, constraint);
@@ -46,7 +46,7 @@ final class KeyChanger {
     }
   }
 
-  /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
+  /// Drops a primary key that nothing references. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
     var _ = schema.rowsOf(table);
     TableDescriptor made = keyed(table, List.of(), List.of());
@@ -58,9 +58,9 @@ final class KeyChanger {
     schema.rowsOf(table).rewrite();
   }
 
-  /// Returns a table that has another primary index.
+  /// Returns the table with a new primary index.
   ///
-  /// @param key its constraint; none for a hidden key
+  /// @param key the primary key constraint; empty for a hidden key
   private TableDescriptor keyed(
       TableDescriptor table, List<Constraint> key, List<String> distributeBy) {
     List<IndexDescriptor> others = table.indexes().subList(1, table.indexes().size());
@@ -73,7 +73,7 @@ final class KeyChanger {
     return made.withIndexes(placed, made.nextIndex());
   }
 
-  /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.
+  /// Executes `ADD UNIQUE USING INDEX`, which writes no rows, and `ADD PRIMARY KEY USING INDEX`.
   void adopt(TableDescriptor table, Constraint constraint, Constraint.Key key) {
     ConstraintMaker.requireImmediateIfPrimary(constraint, key);
     IndexDescriptor index = fitForKey(table, String.valueOf(key.index()), constraint.at());
@@ -142,7 +142,7 @@ final class KeyChanger {
     return index;
   }
 
-  /// Returns why no constraint could have made an index; null if one could.
+  /// Returns the reason why an index cannot back a constraint, or null if it can.
   private static @Nullable String flaw(IndexDescriptor index) {
     String name = "\"" + index.name() + "\"";
     if (!index.unique()) {

@@ -16,7 +16,7 @@ import io.halcyon.sql.system.TableText;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Spells out the `LIKE` clauses of one `CREATE TABLE`.
+/// Expands the `LIKE` clauses of one `CREATE TABLE`.
 final class Likes {
   private final Schema schema;
   private final List<TableText> sources = new ArrayList<>();
@@ -25,7 +25,7 @@ final class Likes {
     this.schema = schema;
   }
 
-  /// Returns elements among which is no `LIKE`.
+  /// Returns the table elements with each `LIKE` replaced by the elements that it copies.
   List<TableElement> spelledOut(List<TableElement> written) {
     List<TableElement> elements = new ArrayList<>();
     for (TableElement element : written) {
@@ -50,7 +50,7 @@ final class Likes {
     return new TableText(table, schema.snapshot(), kind -> includes(like, kind));
   }
 
-  /// The last option counts that speaks of a kind.
+  /// The last option that mentions a kind wins.
   private static boolean includes(TableStatement.Like like, String kind) {
     for (String option : like.options().reversed()) {
       if (option.endsWith(" " + kind) || option.endsWith(" ALL")) {
@@ -60,14 +60,14 @@ final class Likes {
     return false;
   }
 
-  /// Returns the columns of `DISTRIBUTE BY`, or else those that come with a copied primary key.
+  /// Returns the `DISTRIBUTE BY` columns, or else the shard key of a copied primary key.
   List<String> distribution(List<String> written) {
     return written.isEmpty()
         ? sources.stream().flatMap(source -> source.distribution().stream()).toList()
         : written;
   }
 
-  /// Gives the new table what is no element: indexes and comments.
+  /// Copies indexes and comments, which are not table elements, to the new table.
   void complete(SchemaDescriptor place, String table) {
     String name = QuotedName.joined(List.of(place.name(), table));
     for (TableText source : sources) {

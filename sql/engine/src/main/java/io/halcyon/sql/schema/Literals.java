@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the binder has read the string literals of a text as. Serves one binding.
+/// Records the typed constants to which the binder resolves string literals. An instance serves one
+/// binding.
 final class Literals {
   private final Map<Literal, List<BoundExpression.Constant>> meant = new HashMap<>();
 
@@ -21,12 +22,13 @@ final class Literals {
         .add(value);
   }
 
-  /// Returns all readings of one: before `BETWEEN` or `IN` it may be read as several types.
+  /// Returns all resolutions of a literal. As the left operand of `BETWEEN` or `IN`, it may resolve
+  /// to several types.
   List<BoundExpression.Constant> all(Position at, String written) {
     return meant.getOrDefault(new Literal(at.offset(), written), List.of());
   }
 
-  /// Returns the type of one; null unless it has just one.
+  /// Returns the type of a literal, or null unless it resolved to exactly one type.
   @Nullable SqlType type(Position at, String written) {
     List<SqlType> types =
         all(at, written).stream().map(BoundExpression.Constant::type).distinct().toList();

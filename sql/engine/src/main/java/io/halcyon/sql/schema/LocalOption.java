@@ -18,9 +18,9 @@ final class LocalOption {
     return option.namespace() == null && option.name().equals("local");
   }
 
-  /// Returns whether a statement asks for a local index.
+  /// Returns whether a statement requests a local index.
   ///
-  /// @throws SqlError 22023 for a bad value; 0A000 if the index is unique
+  /// @throws SqlError 22023 for an invalid value; 0A000 if the index is unique
   static boolean of(TableStatement.CreateIndex create) {
     Option option = enabled(create.parameters());
     if (option != null && create.unique()) {
@@ -29,7 +29,7 @@ final class LocalOption {
     return option != null;
   }
 
-  /// @throws SqlError 0A000 if the index of a constraint is asked to be local
+  /// @throws SqlError 0A000 if the index of a constraint is declared local
   static void refuseForConstraint(Constraint.IndexParameters parameters) {
     Option option = enabled(parameters);
     if (option != null) {

@@ -36,9 +36,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the rows of queries: `CREATE TABLE AS`, `CREATE` and `REFRESH MATERIALIZED VIEW`. A
-/// materialized view is a table with a query; each refresh stores its rows under new keys, to which
-/// the catalog leads when it commits, so that others read the old ones until then.
+/// Stores query results for `CREATE TABLE AS`, `CREATE MATERIALIZED VIEW` and `REFRESH MATERIALIZED
+/// VIEW`. A materialized view is a table with a query. Each refresh writes its rows under a new
+/// storage id, which the catalog publishes at commit. Until then other transactions read the old
+/// rows.
 public final class Materializer {
   private final DdlTransaction transaction;
   private final SessionContext session;
@@ -47,7 +48,7 @@ public final class Materializer {
 
   /// Writes all rows of a table.
   public interface Loader {
-    /// Takes batches until there is none, and returns the number of rows.
+    /// Loads batches until the supplier returns null, and returns the number of rows.
     long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext context);
   }
 
@@ -59,10 +60,10 @@ public final class Materializer {
     this.schema = new Schema(transaction, session, storage);
   }
 
-  /// Makes a table or a materialized view of a query.
+  /// Creates a table or materialized view from a query.
   ///
-  /// @param columns of the query
-  /// @param source opens its rows, if they are wanted
+  /// @param columns the query's output columns
+  /// @param source runs the query; not called for `WITH NO DATA`
   public Rows create(
       TableStatement.CreateTableAs create,
       List<OutputColumn> columns,
@@ -160,8 +161,8 @@ public final class Materializer {
     return found;
   }
 
-  /// Readers never wait for a refresh: what `CONCURRENTLY` asks for is always so. It is refused
-  /// where PostgreSQL refuses it.
+  /// Rejects `CONCURRENTLY` where PostgreSQL does. The option has no other effect, because a
+  /// refresh never blocks readers.
   private static void requireConcurrently(
       TableDescriptor table,
       Materialized materialized,
@@ -191,9 +192,9 @@ public final class Materializer {
     }
   }
 
-  /// Stores the rows of a materialized view anew.
+  /// Replaces the rows of a materialized view.
   ///
-  /// @param source opens the rows of its query, if they are wanted
+  /// @param source runs the view's query; not called for `WITH NO DATA`
   public Rows refresh(
       TableStatement.RefreshView refresh,
       int id,
@@ -216,9 +217,9 @@ public final class Materializer {
     return Outcome.of(tag);
   }
 
-  /// What a materialized view is like, its query decides.
+  /// Rejects structural changes to a materialized view, whose query determines its structure.
   ///
-  /// @throws SqlError 42809 if `ALTER TABLE` would change one
+  /// @throws SqlError 42809 if the action would make such a change
   static void requireAlterable(TableDescriptor table, AlterAction action) {
     if (table.materialized() == null
         || (action instanceof AlterAction.Simple simple
@@ -244,7 +245,7 @@ public final class Materializer {
 
   private long fill(
       TableDescriptor table, Supplier<BatchSource> source, EvaluationContext context) {
-    int width = table.columns().size() - 1; // the last is the hidden key
+    int width = table.columns().size() - 1; // excludes the hidden key
     transaction.changes().statement(context);
     try (BatchSource rows = source.get()) {
       return loader.load(table.id(), () -> withHiddenKeys(rows.next(), width), context);
@@ -255,7 +256,7 @@ public final class Materializer {
     if (batch == null) {
       return null;
     }
-    // In a view of an earlier version, `*` may stand for more columns by now.
+    // In a view created by an earlier version, `*` may now expand to more columns.
     List<Vector> values = new ArrayList<>(batch.columns().subList(0, width));
     values.add(TableMaker.hiddenKeys(batch.size(), session));
     return new Batch(batch.size(), values);

@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 
-/// Names that the system chooses, the same as PostgreSQL would. Stateless.
+/// Generates default object names, the same as PostgreSQL's. Stateless.
 final class Names {
   private static final int BYTES_MAX = 63;
 
   private Names() {}
 
-  /// Returns a name that no relation or index of a schema has, nor any of `taken`.
+  /// Returns a name that is neither in `taken` nor used by a relation or index of the schema.
   static String relation(
       CatalogSnapshot snapshot,
       int schema,
@@ -27,7 +27,7 @@ final class Names {
     return name;
   }
 
-  /// Returns a name that none of `taken` is.
+  /// Returns a constraint name that is not in `taken`.
   static String constraint(
       Collection<String> taken, String table, List<String> columns, String label) {
     String name = made(table, String.join("_", columns), label);

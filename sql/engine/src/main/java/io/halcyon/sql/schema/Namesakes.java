@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Gives aliases to the tables of a view's query that only their schemas tell apart, so that its
-/// text holds whatever they are called later. Immutable.
+/// Adds aliases to same-named tables from different schemas in a view's query, so that the stored
+/// text stays valid after renames. Immutable.
 ///
-/// @param tables all that the query has without an alias, each as its schema and its name
+/// @param tables the query's unaliased tables, each as schema and name
 record Namesakes(List<List<String>> tables, CatalogView names) implements Spelling {
-  /// Returns the text of a query with such aliases; as it is if it would not mean the same.
+  /// Returns the query text with the aliases added, or unchanged if they would alter its meaning.
   static String apart(String text, Schema schema) {
     Query query = parse(text);
     CatalogView names = schema.view();
@@ -51,7 +51,7 @@ record Namesakes(List<List<String>> tables, CatalogView names) implements Spelli
     return (Query) Parser.stored(text);
   }
 
-  /// Returns no parts for a table that has an alias.
+  /// Returns the table's schema and name, or an empty list if it has an alias.
   private static List<String> wholeName(TableRef.Relation table, CatalogView names) {
     RelationDescriptor found = table.alias() == null ? names.relation(table.name().parts()) : null;
     return found == null ? List.of() : List.of(found.schema(), found.name());

@@ -42,7 +42,7 @@ record OperatorClassRules(AccessMethod method) {
     return Map.copyOf(types);
   }
 
-  /// Validates the class of a column of an index that is kept as a B-tree.
+  /// Validates the operator class of a column of an index that is stored as a B-tree.
   ///
   /// @param unique whether the index enforces a constraint
   void requireOrdered(IndexElement element, SqlType type, boolean unique) {
@@ -71,7 +71,7 @@ record OperatorClassRules(AccessMethod method) {
           SqlState.DATATYPE_MISMATCH,
           "operator class \"%s\" does not accept data type %s".formatted(name, type.displayName()));
     }
-    // The index compares as its column does, whatever the class.
+    // The index uses its column's comparison, regardless of the operator class.
     boolean otherEquality =
         type.is(Types.CITEXT) != (input == Types.CITEXT.oid())
             || type.is(Types.BPCHAR) != (input == Types.BPCHAR.oid());

@@ -12,7 +12,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.role.Owners;
 import java.util.Locale;
 
-/// `ALTER … OWNER TO`.
+/// Executes `ALTER … OWNER TO`.
 final class OwnerChanger {
   private final Schema schema;
 
@@ -55,7 +55,7 @@ final class OwnerChanger {
     return "ALTER " + kind.words();
   }
 
-  /// Gives a table, view or sequence to a role.
+  /// Transfers a table, view or sequence to a role.
   void give(QualifiedName name, RoleSpec owner) {
     Relation found = schema.view().find(name.parts());
     if (found == null) {

@@ -27,7 +27,7 @@ final class PartitionBounds {
   private final PartitionScheme scheme;
   private final String name;
 
-  /// @param name of the new partition
+  /// @param name the name of the new partition
   PartitionBounds(Schema schema, TableDescriptor parent, String name) {
     this.schema = schema;
     this.parent = parent;

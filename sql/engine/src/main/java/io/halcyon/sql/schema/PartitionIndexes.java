@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Partitioned indexes. The parent's has no entries, and is valid while every partition has a valid
-/// index attached to it.
+/// Maintains partitioned indexes. The parent's index has no entries, and is valid while every
+/// partition has a valid index attached to it.
 record PartitionIndexes(Schema schema) {
   /// Returns a table's primary key as it would be declared.
   static Constraint primaryKey(TableDescriptor table) {
@@ -40,7 +40,7 @@ record PartitionIndexes(Schema schema) {
     return Lists.map(columns, id -> table.columnById(id).name());
   }
 
-  /// Attaches an equal index of a partition to its parent's, or else a new one.
+  /// Attaches a partition's equivalent index to the parent's index, creating one if there is none.
   void inherit(PartitionInheritance pair, IndexDescriptor index) {
     TableDescriptor child = schema.snapshot().table(pair.id());
     IndexDescriptor own =
@@ -107,7 +107,7 @@ record PartitionIndexes(Schema schema) {
         Lists.map(index.texts(), pair::meaning));
   }
 
-  /// Drops a partition's index, because its parent's is gone.
+  /// Drops a partition's index because the parent's index was dropped.
   void drop(int table, int number) {
     TableDescriptor child = schema.snapshot().table(table);
     IndexDescriptor index = Objects.requireNonNull(child.indexNumbered(number));
@@ -119,7 +119,7 @@ record PartitionIndexes(Schema schema) {
     }
   }
 
-  /// Marks the indexes as invalid that a statement has added to a table but not to its partitions.
+  /// Marks as invalid the indexes that a statement added to a table but not to its partitions.
   void invalidateNew(TableDescriptor was) {
     TableDescriptor table = schema.snapshot().table(was.id());
     schema.put(
@@ -134,7 +134,7 @@ record PartitionIndexes(Schema schema) {
             table.nextIndex()));
   }
 
-  /// `ALTER INDEX … ATTACH PARTITION`.
+  /// Executes `ALTER INDEX … ATTACH PARTITION`.
   void attach(QualifiedName parentName, QualifiedName name) {
     TableDescriptor parent = tableOf(parentName);
     TableDescriptor child = tableOf(name);
@@ -177,7 +177,8 @@ record PartitionIndexes(Schema schema) {
     return table;
   }
 
-  /// The table is written in any case, so that of two concurrent attachments one sees the other.
+  /// Marks a partitioned index as valid once all partitions have theirs. The table descriptor is
+  /// always written, so that two concurrent attachments cannot miss each other.
   private void validate(TableDescriptor table, IndexDescriptor index) {
     PartitionTrees trees = schema.snapshot().partitions();
     boolean complete =

@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a partition its parent's indexes, checks, foreign keys and row triggers, and keeps them in
-/// step. Statements change only the table that they name; {@link #propagate} follows from the
-/// result.
+/// sync. A statement changes only the table that it names; {@link #propagate} derives the
+/// partitions' changes from the result.
 ///
-/// @param id of the partition
+/// @param id the id of the partition
 record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
-  /// Passes a statement's changes of partitioned tables on to their partitions.
+  /// Propagates a statement's changes from partitioned tables to their partitions.
   static void propagate(Schema schema, Statement statement, CatalogSnapshot before) {
     boolean only =
         switch (statement) {
@@ -46,7 +46,7 @@ record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
           && was.partitioned()
           && change.now() != null) {
         schema.transaction().catalogChanged();
-        // Rights on the parent are checked with the statement's own change.
+        // Privileges on the parent are checked with the statement's own change.
         schema.consequences().of(_ -> {}, () -> propagate(schema, was, before, only));
       }
     }
@@ -91,7 +91,7 @@ record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
     return TableAlterer.required(child(), parent.columnById(ofParent).name()).id();
   }
 
-  /// Returns what is equal for expressions that differ only in spelling.
+  /// Returns a normalized form that is equal for expressions that differ only in spelling.
   BoundExpression meaning(String text) {
     return Comparison.subject(
         RowExpressions.over(
@@ -101,9 +101,11 @@ record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
             .bind(Texts.parse(text)));
   }
 
-  /// Adds what the partition lacks, or links an equal object that it has.
+  /// Adds the parent's objects that the partition lacks, or links equivalent objects that it
+  /// already has.
   ///
-  /// @param indexes which of the parent's count; `ON ONLY` leaves partitions without theirs
+  /// @param indexes selects the parent's indexes to inherit; one created `ON ONLY` the parent is
+  ///     not inherited
   void inherit(Predicate<IndexDescriptor> indexes) {
     for (IndexDescriptor index : Lists.filter(parent.indexes(), indexes)) {
       if ((!index.primary() || parent.hasPrimaryKey()) && counterpart(index.id()) == 0) {
@@ -193,7 +195,7 @@ record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
     return Stream.concat(list.stream(), Stream.of(last)).toList();
   }
 
-  /// Drops or changes inherited objects as the parent's were.
+  /// Drops or changes the partition's inherited objects to match the parent's.
   private void follow(TableDescriptor was, boolean only) {
     TableDescriptor table = child();
     var _ = schema.rowsOf(table);

@@ -87,7 +87,8 @@ record PartitionKeys(Schema schema, TableDescriptor table) {
         .collated(pinned(bound.type()));
   }
 
-  /// The key keeps the version that has placed the rows, even when its columns are reindexed.
+  /// The partition key keeps the collation version under which rows were routed, even when its
+  /// columns are reindexed.
   private @Nullable Collation pinned(SqlType type) {
     return new StoredCollations(schema).derived(type, "partition key").collation();
   }
@@ -96,8 +97,8 @@ record PartitionKeys(Schema schema, TableDescriptor table) {
     return new SqlError(SqlState.INVALID_OBJECT_DEFINITION, message);
   }
 
-  /// @param verb what a statement is about to do to the column
-  /// @throws SqlError 42P16 if the table's partition key reads it
+  /// @param verb the action on the column, for the error message
+  /// @throws SqlError 42P16 if the table's partition key references the column
   void requireUnused(String column, String verb) {
     PartitionKey key = table.partitionKey();
     ColumnsOf columns = new ColumnsOf(table, SystemTables.ofTexts(schema.snapshot()));

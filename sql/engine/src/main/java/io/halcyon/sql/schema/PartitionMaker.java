@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row changes its table.
+/// Executes `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row moves between tables.
 record PartitionMaker(Schema schema, TableDescriptor parent) {
   PartitionMaker {
     schema.authority().requireOwner(parent.id());
@@ -40,9 +40,9 @@ record PartitionMaker(Schema schema, TableDescriptor parent) {
     return columns;
   }
 
-  /// Applies the options that a new partition gives one of its columns.
+  /// Applies the column options of a new partition to an inherited column.
   ///
-  /// @return the column with only these options
+  /// @return a column definition that has only these options
   TableMaker.Made override(
       List<ColumnDescriptor> columns, TableStatement.Column written, SchemaDescriptor place) {
     int ordinal =
@@ -83,7 +83,7 @@ record PartitionMaker(Schema schema, TableDescriptor parent) {
     return made;
   }
 
-  /// `ATTACH PARTITION`.
+  /// Executes `ATTACH PARTITION`.
   void attach(TableDescriptor table, TableStatement.PartitionBound bound) {
     schema.authority().requireOwner(table.id());
     if (table.partition() != null) {
@@ -102,7 +102,7 @@ record PartitionMaker(Schema schema, TableDescriptor parent) {
     new PartitionInheritance(schema, parent, table.id()).inherit(_ -> true);
   }
 
-  /// Makes a partition of a table that the statement has just created.
+  /// Attaches a table that the statement has just created.
   void adopt(TableDescriptor table, TableStatement.PartitionBound bound) {
     link(table, bound);
     new PartitionInheritance(schema, parent, table.id()).inherit(_ -> true);
@@ -139,7 +139,8 @@ record PartitionMaker(Schema schema, TableDescriptor parent) {
         schema.transaction().changes(), Executor.contextWithoutTables(schema.session()));
   }
 
-  /// `DETACH PARTITION`. The table keeps its indexes and constraints, but no inherited trigger.
+  /// Executes `DETACH PARTITION`. The table keeps its indexes and constraints but loses its
+  /// inherited triggers.
   void detach(AlterAction.Simple action) {
     TableDescriptor table = schema.table(Objects.requireNonNull(action.name()));
     if (table.parent() != parent.id()) {

@@ -11,9 +11,9 @@ import java.util.List;
 /// Decides which tables of a partition hierarchy an action of `ALTER TABLE` is applied to. Indexes,
 /// constraints and triggers are left to {@link PartitionInheritance}.
 record PartitionRecursion(Schema schema, TableDescriptor table, boolean only) {
-  /// Returns the table and the partitions that the action recurses to, in the order to take them.
+  /// Returns the table and the partitions that the action recurses to, in processing order.
   ///
-  /// @throws SqlError if partitioning rules the action out
+  /// @throws SqlError if partitioning does not allow the action
   List<TableDescriptor> targets(AlterAction action) {
     requireAllowed(action);
     String column =
@@ -63,7 +63,7 @@ record PartitionRecursion(Schema schema, TableDescriptor table, boolean only) {
         }
       }
       default -> {
-        // Judged by its result.
+        // `PartitionRules` validates the result of other actions.
       }
     }
   }

@@ -14,8 +14,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses a change after which a partitioned table could not enforce its constraints, or a
-/// partition would differ from its parent, whatever statement has made it. Stateless.
+/// Rejects any DDL after which a partitioned table could not enforce its constraints, or a
+/// partition would differ from its parent. Stateless.
 final class PartitionRules {
   private PartitionRules() {}
 
@@ -51,7 +51,8 @@ final class PartitionRules {
     }
   }
 
-  /// Each partition checks uniqueness alone, so equal values must go to the same partition.
+  /// Each partition enforces uniqueness independently, so equal values must be routed to the same
+  /// partition.
   private static void requireEnforceable(TableDescriptor table, PartitionKey key) {
     for (IndexDescriptor index : table.indexes()) {
       if (index.excludes()) {
@@ -78,7 +79,7 @@ final class PartitionRules {
     }
   }
 
-  /// @param state of the error
+  /// @param state the SQLSTATE to raise on a mismatch
   static void requireColumnsOf(TableDescriptor parent, TableDescriptor child, String state) {
     for (ColumnDescriptor own : child.columns()) {
       if (!own.hidden() && parent.column(own.name()) == null) {

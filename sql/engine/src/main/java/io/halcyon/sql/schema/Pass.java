@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When an action of `ALTER TABLE` is taken, wherever it stands among the others. Statements
-/// written for PostgreSQL rely on this order.
+/// The phase in which an `ALTER TABLE` action runs, regardless of its position in the statement.
+/// Statements written for PostgreSQL rely on this order.
 enum Pass {
   DROP,
   ALTER_TYPE,
@@ -18,7 +18,7 @@ enum Pass {
   ADD_OTHER,
   REST;
 
-  /// The actions of one statement that are yet to be taken.
+  /// The pending actions of one statement.
   static final class Agenda {
     private final List<AlterAction> written;
     private final List<AlterAction> ofNewColumns = new ArrayList<>();
@@ -28,14 +28,16 @@ enum Pass {
       written.sort(Comparator.comparing(Pass::of));
     }
 
-    /// Adds the constraints of a new column, which may need columns and keys that come later.
+    /// Queues the constraints of a new column, which may depend on columns and keys that are added
+    /// later.
     void constrain(AlterAction.AddColumn column, List<Constraint> constraints) {
       constraints.forEach(
           each -> ofNewColumns.add(new AlterAction.AddConstraint(column.at(), each)));
       ofNewColumns.sort(Comparator.comparing(Pass::of));
     }
 
-    /// Takes the next one out; null at the end. Within a pass those of new columns come first.
+    /// Removes and returns the next action, or null if none is left. Within a pass, the constraints
+    /// of new columns come first.
     @Nullable AlterAction next() {
       if (ofNewColumns.isEmpty()) {
         return written.isEmpty() ? null : written.removeFirst();

@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Keeps policies meaning what they do when the relations change that they name. They are kept as
-/// text, so that is found out by trying, as for {@link ViewsOf}: a policy that came to mean another
-/// column of the same name would let other rows pass.
+/// Preserves the meaning of row-level security policies when the relations that they reference
+/// change. Policies are stored as text, so they are rebound and compared, as in {@link ViewsOf}. A
+/// policy that resolved to a different column of the same name would admit different rows.
 record PoliciesOf(Schema schema) {
   /// A policy with its table.
   record Held(TableDescriptor table, Policy policy) {
@@ -38,7 +38,7 @@ record PoliciesOf(Schema schema) {
     }
   }
 
-  /// Binds a condition by itself, as that of a filter over nothing.
+  /// Binds a policy condition in isolation, as the predicate of a filter without an input table.
   BoundQuery bind(Condition condition, TableDescriptor table, CatalogSnapshot catalog) {
     CatalogView names = SystemTables.ofTexts(catalog).inside(condition.asView(table, catalog));
     SessionContext session = SessionContext.FOR_TEXTS.with(schema.session().services());
@@ -56,7 +56,7 @@ record PoliciesOf(Schema schema) {
         .toList();
   }
 
-  /// Returns those that are a relation's own, or name it.
+  /// Returns the policies that belong to a relation or reference it.
   private List<Held> about(int relation) {
     CatalogSnapshot catalog = schema.snapshot();
     return Stream.concat(
@@ -71,7 +71,7 @@ record PoliciesOf(Schema schema) {
         .toList();
   }
 
-  /// Returns those that read a column.
+  /// Returns the policies that read a column.
   List<Held> reading(TableDescriptor table, ColumnDescriptor column) {
     TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
     return Lists.filter(
@@ -81,8 +81,8 @@ record PoliciesOf(Schema schema) {
                 held.policy().conditions(), each -> !same(held, each, each, List.of(without))));
   }
 
-  /// Removes those of other tables that name a relation, because it goes; without `cascade` it only
-  /// names them.
+  /// Removes other tables' policies that reference a relation that is being dropped. Without
+  /// `cascade`, only returns their descriptions.
   ///
   /// @param together relations that are removed in the same statement
   List<String> removeWith(Relation relation, boolean cascade, Set<Integer> together) {
@@ -93,7 +93,8 @@ record PoliciesOf(Schema schema) {
     return remove(others, relation.described(), cascade);
   }
 
-  /// The same for those that read a column.
+  /// Removes the policies that read a column that is being dropped. Without `cascade`, only returns
+  /// their descriptions.
   List<String> removeWith(
       TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
     return remove(reading(table, column), part, cascade);
@@ -111,11 +112,11 @@ record PoliciesOf(Schema schema) {
     return List.of();
   }
 
-  /// Puts in a table or view that has another name, or a column of another name, with all policies
-  /// respelt that need it.
+  /// Stores a table or view after it or one of its columns was renamed, and rewrites the affected
+  /// policies.
   ///
-  /// @param views those that are put in with it, being spelt anew
-  /// @throws SqlError 0A000 if no spelling is found in which one means the same
+  /// @param views rewritten dependent views, which are stored with it
+  /// @throws SqlError 0A000 if no rewrite preserves the meaning of a policy
   void rename(Relation renamed, List<Relation> views, String name, String newName) {
     List<Descriptor> others =
         Stream.concat(Stream.of(renamed), views.stream()).map(Descriptor.class::cast).toList();
@@ -132,8 +133,8 @@ record PoliciesOf(Schema schema) {
     });
   }
 
-  /// Tries to leave it as it is, to change the name in one of the ways in which it is written, and
-  /// to change it in all.
+  /// Returns the first rewrite that preserves the meaning. It tries the unchanged text, then
+  /// renaming every reference, then renaming each distinct form of reference separately.
   private Condition respelled(
       Held held, Condition old, List<Descriptor> others, String name, String newName) {
     Set<List<String>> written = new LinkedHashSet<>();
@@ -165,7 +166,8 @@ record PoliciesOf(Schema schema) {
         .withHint("Qualify the column names in the policy with their tables.");
   }
 
-  /// Returns whether a condition would mean what another does, if some relations were others.
+  /// Returns whether `then` would mean what `now` currently means if `others` replaced their
+  /// descriptors in the catalog.
   private boolean same(Held held, Condition now, Condition then, List<Descriptor> others) {
     CatalogSnapshot catalog = schema.snapshot().with(others, List.of());
     return ColumnsRead.same(

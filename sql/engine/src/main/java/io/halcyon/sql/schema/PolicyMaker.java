@@ -27,9 +27,9 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The statements about row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
+/// Executes DDL for row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
 record PolicyMaker(Schema schema) {
-  /// @param action of `ALTER TABLE`, as in `NO FORCE ROW LEVEL SECURITY`
+  /// @param action the `ALTER TABLE` action, such as `NO FORCE ROW LEVEL SECURITY`
   void turn(TableDescriptor table, String action) {
     requirePermanent(table);
     RowSecurity old = table.security();
@@ -42,7 +42,8 @@ record PolicyMaker(Schema schema) {
                 old.policies())));
   }
 
-  /// Nobody but its session sees one, and that has all rights on it whatever its role.
+  /// Rejects a temporary table. Only its own session sees it, and that session has all privileges
+  /// on it under any role.
   private static void requirePermanent(TableDescriptor table) {
     if (table.temporary()) {
       throw SqlError.unsupported("row-level security of a temporary table");
@@ -108,7 +109,7 @@ record PolicyMaker(Schema schema) {
     return "COMMENT";
   }
 
-  /// What `DROP OWNED` does: policies are not for some roles any more, and go if for nobody.
+  /// Removes roles from all policies, for `DROP OWNED`. A policy with no role left is dropped.
   void forget(List<RoleSpec> leaving) {
     List<Integer> gone = roles(leaving, List.of());
     for (TableDescriptor table : schema.snapshot().secured()) {

@@ -21,11 +21,12 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Which tables' rows a change of the schema goes by, so that nobody should write to them
-/// meanwhile.
+/// Determines the tables whose rows a DDL statement depends on, and which therefore must not be
+/// written concurrently.
 ///
-/// Its user's rights on them are checked here, ahead of the judgement of its result: by then it
-/// would have held others up, and its errors would have told of the rows.
+/// The user's privileges on these tables are checked here, before the check of the statement's
+/// result. By the time of that check the statement would have blocked other sessions, and its
+/// errors could have revealed row contents.
 public final class ReadTables {
   private final CatalogView view;
   private final Authority user;
@@ -36,9 +37,10 @@ public final class ReadTables {
     this.user = user;
   }
 
-  /// Returns the ids of those that are there, each once, in order.
+  /// Returns the sorted, distinct ids of those tables that exist.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 42501 if the user may not do that with them
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the user lacks a required privilege on one of
+  ///     them
   public static List<Integer> of(Statement statement, CatalogView view, Authority user) {
     ReadTables read = new ReadTables(view, user);
     switch (statement) {
@@ -70,13 +72,14 @@ public final class ReadTables {
               .forEach(
                   table -> read.table(table.name(), id -> user.requireOn(Privilege.TRUNCATE, id)));
       default -> {
-        // It goes by no rows.
+        // The statement depends on no rows.
       }
     }
     return List.copyOf(read.ids);
   }
 
-  /// Returns the table of a statement that may have work to do with its rows; else null.
+  /// Returns the table whose rows the statement may need to backfill or validate, or null if there
+  /// is none.
   public static @Nullable TableDescriptor subject(Statement statement, CatalogView view) {
     if (statement instanceof MaintenanceStatement.Reindex reindex
         && reindex.kind().equals("INDEX")) {
@@ -104,7 +107,8 @@ public final class ReadTables {
     view.snapshot().partitions().subtree(table).forEach(each -> ids.add(each.id()));
   }
 
-  /// A table that gains or loses a partition. Of the others only the default partition is affected.
+  /// Adds a table that gains or loses a partition, and its default partition. Other partitions are
+  /// unaffected.
   private void parent(QualifiedName name) {
     if (view.find(name.parts()) instanceof TableDescriptor table && table.partitioned()) {
       user.requireOwner(table.id());
@@ -163,7 +167,7 @@ public final class ReadTables {
       user.requireOwner(domain.id());
       for (var table : view.snapshot().having(domain)) {
         if (checks) {
-          // Before its rows are checked: an error may quote them.
+          // Ownership is required before rows are validated, because an error may quote them.
           user.requireOwner(table.id());
         }
         ids.add(table.id());

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
+/// Executes `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
 final class Renamer {
   private static final Set<ObjectKind> RELATIONS =
       Set.of(ObjectKind.TABLE, ObjectKind.VIEW, ObjectKind.MATERIALIZED_VIEW, ObjectKind.SEQUENCE);
@@ -105,7 +105,7 @@ final class Renamer {
     }
   }
 
-  /// `ALTER TABLE` is for relations of all kinds, the others for their own.
+  /// `ALTER TABLE` accepts every kind of relation. The other statements accept only their own kind.
   private static void requireKind(Relation found, ObjectKind kind) {
     if (kind != ObjectKind.TABLE && kind != found.statedAs()) {
       throw new SqlError(
@@ -281,7 +281,8 @@ final class Renamer {
     return "ALTER " + kind.words();
   }
 
-  /// Its schema says where the rows of a table are, and these would stay where they were.
+  /// Rejects the temporary schema. A table's schema determines where its rows are stored, and the
+  /// rows would not move.
   private static void requirePermanent(int schema) {
     if (schema == SchemaDescriptor.TEMPORARY.id()) {
       throw new SqlError(

@@ -11,8 +11,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Gathers what the actions of one statement want of a table's rows. They change its descriptor
-/// alone; the rows are gone through once, afterwards.
+/// Collects the row changes that one statement's actions require of a table. The actions change
+/// only the descriptor; the rows are processed afterwards, in a single pass.
 final class RowPlan {
   private final TableLayout before;
   private final Map<Integer, BoundExpression> values = new HashMap<>();
@@ -20,21 +20,21 @@ final class RowPlan {
   private boolean rewrites;
   private int group;
 
-  /// @param before the table as the statement has found it
+  /// @param before the table before the statement
   RowPlan(TableLayout before) {
     this.before = before;
     this.group = before.table().group();
   }
 
-  /// Returns the table as the statement has found it.
+  /// Returns the table as it was before the statement.
   TableDescriptor before() {
     return before.table();
   }
 
-  /// Says what a column gets if rows are written anew.
+  /// Sets the value that a column gets if the table is rewritten.
   ///
-  /// @param value over the row as it was
-  /// @param equal whether it stands for the same as the column's old value
+  /// @param value an expression over the old row
+  /// @param equal whether the new value is logically equal to the old one
   void value(int column, BoundExpression value, boolean equal) {
     values.put(column, value);
     if (!equal) {
@@ -42,18 +42,18 @@ final class RowPlan {
     }
   }
 
-  /// Rows are to be written anew.
+  /// Marks the table for a rewrite.
   void rewrite() {
     rewrites = true;
   }
 
-  /// Rows and index entries are to be in a placement group.
+  /// Plans to move the rows and index entries to a placement group.
   void moveTo(int target) {
     rewrites |= target != group;
     group = target;
   }
 
-  /// All actions are done: gives the table new keys if it needs them.
+  /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
   void settle(Schema schema) {
     if (rewrites) {
       TableDescriptor table = schema.snapshot().table(before().id());
@@ -61,7 +61,7 @@ final class RowPlan {
     }
   }
 
-  /// @param catalog as the statement has left it
+  /// @param catalog the catalog after the statement
   RowWork work(CatalogSnapshot catalog) {
     if (!rewrites) {
       return new RowWork(before, catalog, null);

@@ -45,8 +45,8 @@ import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs statements that change the schema, in a transaction like any other: others see the change
-/// when it commits, and no transaction commits that has seen the schema before it.
+/// Executes DDL statements in an ordinary transaction. Other sessions see the change when it
+/// commits. After that, no transaction that used the old schema can commit.
 public final class Schema {
   private final DdlTransaction transaction;
   private final SessionContext session;
@@ -55,14 +55,14 @@ public final class Schema {
   private final List<String> cascaded = new ArrayList<>();
   private final Consequences consequences = new Consequences(this);
   private final Map<Integer, RowPlan> plans = new LinkedHashMap<>();
-  // Whose the new objects are to be, if the statement says so.
+  // The owner of new objects, if the statement names one.
   private @Nullable RoleDescriptor maker;
 
   public Schema(DdlTransaction transaction, SessionContext session, Storage storage) {
     this(transaction, session, storage, () -> StorageNumbers.ofPosition(storage));
   }
 
-  /// @param positions gives the numbers at which new sequences count
+  /// @param positions allocates the storage ids of new sequence counters
   public Schema(
       DdlTransaction transaction, SessionContext session, Storage storage, IntSupplier positions) {
     this.positions = positions;
@@ -99,13 +99,13 @@ public final class Schema {
     return consequences;
   }
 
-  /// Tells the client something that is no error.
+  /// Sends a notice to the client.
   void remark(String message) {
     session.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
-  /// Fails, unless the statement has said `IF [NOT] EXISTS`: then the client is told what is left
-  /// out.
+  /// Throws `problem`, unless the statement has `IF [NOT] EXISTS`. In that case sends a notice that
+  /// the object is skipped.
   void skipIf(boolean allowed, SqlError problem) {
     if (!allowed) {
       throw problem;
@@ -113,9 +113,9 @@ public final class Schema {
     Skips.skip(problem, session);
   }
 
-  /// Takes note of something that is dropped because of `CASCADE`.
+  /// Records an object that `CASCADE` drops, for the notice to the client.
   ///
-  /// @param object as in `view v`
+  /// @param object a description such as `view v`
   void cascadesTo(String object) {
     cascaded.add("drop cascades to " + object);
   }
@@ -133,25 +133,26 @@ public final class Schema {
     }
   }
 
-  /// Takes the id of a new object.
+  /// Allocates the id of a new object.
   int newId() {
     return transaction.ids().take(1);
   }
 
-  /// Returns a sequence that begins at a position of its own. Its id would not do for that: a job
-  /// runs its statement twice, and a restart that is rolled back must leave the old position alone.
+  /// Returns the sequence with a newly allocated counter. The sequence id cannot identify the
+  /// counter: a job runs its statement twice, and a rolled-back restart must leave the old counter
+  /// untouched.
   ///
-  /// @param first null for its start value
+  /// @param first the first value; null for the start value
   SequenceDescriptor positioned(SequenceDescriptor sequence, @Nullable Long first) {
     return sequence.restarted(positions.getAsInt(), first);
   }
 
-  /// Takes another number for the keys of a table.
+  /// Allocates a new storage id for a table.
   int newNumber(TableDescriptor table) {
     return newNumber(table, table.group());
   }
 
-  /// The same in another placement group.
+  /// Allocates a new storage id for a table in the given placement group.
   int newNumber(TableDescriptor table, int group) {
     if (table.temporary()) {
       return transaction.temporary().nextNumber();
@@ -159,22 +160,22 @@ public final class Schema {
     return group == 0 ? newId() : StorageNumbers.pinned(storage, group);
   }
 
-  /// Returns what the statement wants of a table's rows. The first call comes before the table is
-  /// changed.
+  /// Returns the statement's plan for a table's rows. The first call must precede any change to the
+  /// table.
   RowPlan rowsOf(TableDescriptor table) {
     return plans.computeIfAbsent(table.id(), id -> new RowPlan(transaction.layout(id)));
   }
 
-  /// What a statement has come to in the catalog.
+  /// The result of a statement's catalog change.
   ///
-  /// @param tag of its command
-  /// @param work what is still to be done with rows before that may be committed; null for nothing
-  /// @param several in place of `work`, if the statement is about more tables than one
+  /// @param tag the command tag
+  /// @param work the backfill or validation that must finish before commit; null if there is none
+  /// @param several replaces `work` if the statement affects several tables
   public record Changed(String tag, @Nullable RowWork work, List<RowWork> several) {}
 
-  /// Runs a statement.
+  /// Executes a statement.
   ///
-  /// @param implicit whether it is a transaction of its own, so that its steps may be several
+  /// @param implicit whether it runs in autocommit mode, and so may use several transactions
   public Changed run(Statement statement, boolean implicit) {
     CatalogSnapshot before = snapshot();
     String tag =
@@ -259,7 +260,7 @@ public final class Schema {
   }
 
   private void settleRights(Statement statement, CatalogSnapshot before) {
-    // Who may put an extension into a schema need not own it.
+    // A user who may create an extension in a schema need not own the schema.
     boolean extension = statement instanceof ObjectStatement.CreateExtension;
     ChangeGuard.settle(
         session,
@@ -307,8 +308,8 @@ public final class Schema {
     };
   }
 
-  /// What `VACUUM` is for is done all the time, without being asked; that the table is there is all
-  /// that is left to be checked.
+  /// Executes `VACUUM`. Garbage collection runs continuously, so this only checks that the tables
+  /// exist.
   private String maintain(MaintenanceStatement.Vacuum vacuum) {
     for (MaintenanceStatement.Relation relation : vacuum.relations()) {
       if (!isComputed(view(), relation.name())) {
@@ -318,20 +319,21 @@ public final class Schema {
     return "VACUUM";
   }
 
-  /// Returns whether a name is a system table's. `vacuumdb` names them all, and none needs care.
+  /// Returns whether a name refers to a system table. `vacuumdb` names them all, and none needs
+  /// maintenance.
   public static boolean isComputed(CatalogView view, QualifiedName name) {
     RelationDescriptor found = view.relation(name.parts());
     return found != null && found.kind() == RelationDescriptor.Kind.VIRTUAL;
   }
 
-  /// Puts a changed object, a table as the next version of itself; the statement goes by it from
-  /// now on.
+  /// Stores a changed object, raising the version of a table. The rest of the statement sees the
+  /// change.
   void put(Descriptor object) {
     transaction.edit().put(object instanceof TableDescriptor table ? table.next() : object);
     transaction.catalogChanged();
   }
 
-  /// Returns the table of a name.
+  /// Returns the table with the given name. Rejects a materialized view.
   TableDescriptor table(QualifiedName name) {
     TableDescriptor found = stored(name);
     if (found.materialized() != null) {
@@ -340,12 +342,12 @@ public final class Schema {
     return found;
   }
 
-  /// Returns the table or materialized view of a name.
+  /// Returns the table or materialized view with the given name.
   TableDescriptor stored(QualifiedName name) {
     return stored(view(), name);
   }
 
-  /// Returns the table or materialized view of a name.
+  /// Returns the table or materialized view with the given name.
   public static TableDescriptor stored(CatalogView view, QualifiedName name) {
     Relation found = view.find(name.parts());
     if (found == null) {
@@ -369,15 +371,15 @@ public final class Schema {
         name.at());
   }
 
-  /// Returns the schema for a new table, view or sequence, whose name must be free.
+  /// Returns the schema for a new table, view or sequence, whose name must be unused.
   ///
-  /// @return null if it is not, and that does not matter
+  /// @return null if the name is in use and the statement has `IF NOT EXISTS`
   @Nullable SchemaDescriptor placeTable(
       QualifiedName name, Persistence persistence, boolean ifNot) {
     return free(schemaFor(name, persistence), name, ifNot);
   }
 
-  /// Returns the schema that a new relation goes into; the temporary one is created on first use.
+  /// Returns the schema for a new relation. The temporary schema is created on first use.
   SchemaDescriptor schemaFor(QualifiedName name, Persistence persistence) {
     List<String> parts = name.parts();
     String given = parts.size() > 1 ? parts.get(parts.size() - 2) : null;
@@ -428,7 +430,7 @@ public final class Schema {
     return "CREATE SCHEMA";
   }
 
-  /// @throws SqlError 42939 if it is a name that only the system gives
+  /// @throws SqlError 42939 if the name is reserved for system schemas
   boolean isFreeForSchema(String name) {
     if (name.startsWith("pg_")) {
       throw new SqlError("42939", "unacceptable schema name \"%s\"".formatted(name))
@@ -437,9 +439,9 @@ public final class Schema {
     return snapshot().schema(name) == null && !SystemTables.byName().containsKey(name);
   }
 
-  /// Returns the names of the columns of a relation that is made of a query.
+  /// Returns the column names of a relation that is defined by a query.
   ///
-  /// @param given for the first of them
+  /// @param given explicit names for the leading columns
   static List<String> names(List<OutputColumn> columns, List<String> given) {
     if (given.size() > columns.size()) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "too many column names were specified");

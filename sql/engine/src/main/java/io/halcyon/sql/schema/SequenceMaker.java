@@ -19,7 +19,7 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE SEQUENCE` and `ALTER SEQUENCE`.
+/// Executes `CREATE SEQUENCE` and `ALTER SEQUENCE`.
 final class SequenceMaker {
   private final Schema schema;
 
@@ -52,7 +52,7 @@ final class SequenceMaker {
     return null;
   }
 
-  /// Returns a sequence as the property of the column that `OWNED BY` names.
+  /// Returns the sequence with the `OWNED BY` option applied.
   private SequenceDescriptor owned(SequenceDescriptor sequence, List<Option> options) {
     for (Option option : options) {
       if (option.name().equals("owned by")
@@ -78,7 +78,8 @@ final class SequenceMaker {
     return sequence;
   }
 
-  /// Else one of them could be temporary, and gone before the other.
+  /// Requires a sequence to be in its table's schema. Otherwise one of them could be temporary and
+  /// be dropped before the other.
   static void requireSameSchema(int ofSequence, int ofTable) {
     if (ofSequence != ofTable) {
       throw new SqlError(
@@ -109,7 +110,7 @@ final class SequenceMaker {
     return "ALTER SEQUENCE";
   }
 
-  /// Returns a sequence as options want it.
+  /// Returns the sequence with the options applied.
   SequenceDescriptor changed(SequenceDescriptor sequence, List<Option> options) {
     SqlType type = typeOf(options);
     SequenceDescriptor typed = type == null ? sequence : retyped(sequence, type);
@@ -126,14 +127,15 @@ final class SequenceMaker {
     if (changed.min() > sequence.min() || changed.max() < sequence.max()) {
       requireInBounds(changed, schema.session().services().sequencePosition(sequence.id()).last());
     }
-    // A new start is for the next restart, also if no value has been taken yet.
+    // A new start value applies at the next restart, even if no value has been used yet.
     return changed.start() == sequence.start()
         ? changed
         : changed.restarted(sequence.position(), sequence.first());
   }
 
-  /// Returns a sequence that goes on from a copy of its position. Else what it gives on its way
-  /// back would be given again after a rollback, and to others meanwhile.
+  /// Returns a sequence that continues from a copy of its counter, for a change of direction.
+  /// Otherwise the values issued in the new direction would be issued again after a rollback, and
+  /// to other sessions in the meantime.
   private SequenceDescriptor turned(SequenceDescriptor sequence) {
     SessionServices services = schema.session().services();
     SessionServices.SequencePosition now = services.sequencePosition(sequence.id());
@@ -142,7 +144,7 @@ final class SequenceMaker {
     return moved;
   }
 
-  /// Returns a new sequence at its start, or where `RESTART` says.
+  /// Returns a new sequence positioned at its start value, or at the `RESTART` value.
   SequenceDescriptor begun(SequenceDescriptor sequence, List<Option> options) {
     Long from = null;
     for (Option option : options) {
@@ -153,9 +155,9 @@ final class SequenceMaker {
     return restarted(sequence, from);
   }
 
-  /// Returns a sequence that begins anew when the transaction commits.
+  /// Returns a sequence that restarts when the transaction commits.
   ///
-  /// @param from its first value; null for its start
+  /// @param from the first value; null for the start value
   SequenceDescriptor restarted(SequenceDescriptor sequence, @Nullable Long from) {
     if (from != null) {
       requireInBounds(sequence, from);
@@ -177,13 +179,13 @@ final class SequenceMaker {
     }
   }
 
-  /// Makes a sequence for a column.
+  /// Returns the descriptor of a new sequence for a column.
   static SequenceDescriptor of(int id, int place, String name, SqlType type, List<Option> options) {
     return SequenceDescriptor.of(id, place, name, new SequenceOptions(type).values(options));
   }
 
-  /// Returns a sequence of another type: where its bounds are those of the old one, they are now
-  /// those of the new one.
+  /// Returns the sequence with a new type. Bounds that equal the old type's limits become the new
+  /// type's limits.
   static SequenceDescriptor retyped(SequenceDescriptor sequence, SqlType type) {
     SqlType old = Types.byOid(sequence.type());
     long min =

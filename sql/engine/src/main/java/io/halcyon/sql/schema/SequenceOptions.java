@@ -10,7 +10,7 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the options of a sequence ask for, over what it is without them.
+/// Applies sequence options to the default values, or to those of an existing sequence.
 final class SequenceOptions {
   private final SqlType type;
   private long increment = 1;
@@ -20,14 +20,14 @@ final class SequenceOptions {
   private long cache = 1;
   private boolean cycle;
 
-  /// For a new sequence.
+  /// Starts from the defaults of a new sequence.
   ///
-  /// @param type of its values; null for `bigint`
+  /// @param type the type of its values; null for `bigint`
   SequenceOptions(@Nullable SqlType type) {
     this.type = type == null ? Types.INT8 : type;
   }
 
-  /// For a sequence that there is.
+  /// Starts from the values of an existing sequence.
   SequenceOptions(Values known) {
     this.type = Types.byOid(known.type());
     this.increment = known.increment();
@@ -71,7 +71,7 @@ final class SequenceOptions {
     return new Values(type.oid(), first, increment, low, high, cache, cycle);
   }
 
-  /// @param of what is to have the type, in words
+  /// @param of describes the object that has the type, for the error message
   static void requireWholeNumbers(SqlType type, String of) {
     if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
       throw new SqlError(
@@ -79,7 +79,7 @@ final class SequenceOptions {
     }
   }
 
-  /// @throws SqlError if a type is none for sequences, or does not hold these bounds
+  /// @throws SqlError if sequences cannot have the type, or the bounds exceed its range
   static void requireInRange(long min, long max, SqlType type) {
     requireWholeNumbers(type, "sequence");
     if (min < least(type) || max > most(type)) {
@@ -94,7 +94,7 @@ final class SequenceOptions {
   private void read(Option option) {
     switch (option.name()) {
       case "as", "owned by", "restart", "sequence name" -> {
-        // For whoever has asked.
+        // The caller handles these options.
       }
       case "no minvalue" -> min = null;
       case "no maxvalue" -> max = null;
@@ -109,7 +109,7 @@ final class SequenceOptions {
     }
   }
 
-  /// Returns how an identity column's sequence is to be called; null if that is not said.
+  /// Returns the name given for an identity column's sequence, or null if there is none.
   static @Nullable QualifiedName nameIn(List<Option> options) {
     for (Option option : options) {
       if (option.name().equals("sequence name")

@@ -34,12 +34,13 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog keeps expressions and queries as text. This refuses a change after which one of them
-/// would mean nothing: its table or view could not even be read.
+/// Rejects DDL that would break dependent objects. The catalog stores expressions and queries as
+/// text; if one no longer bound, its table or view could not even be read.
 record Soundness(Schema schema) {
-  /// Requires that whatever could be bound in an earlier catalog still can, and what is new, too.
+  /// Requires that all stored SQL that bound in the earlier catalog still binds, and that new
+  /// stored SQL binds too.
   ///
-  /// @throws SqlError 2BP01
+  /// @throws SqlError 2BP01 if it does not
   void requireSince(CatalogSnapshot before, List<Difference> differences) {
     CatalogSnapshot after = schema.snapshot();
     String outdated = new PinnedFunctions(before).outdatedIn(after);
@@ -77,7 +78,7 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Returns the objects whose texts may mean something else after some differences.
+  /// Returns the objects whose stored SQL may bind differently after the given changes.
   private Collection<Descriptor> toRebind(List<Difference> differences) {
     if (Lists.any(
         differences,
@@ -102,7 +103,8 @@ record Soundness(Schema schema) {
                 .toList());
   }
 
-  /// Any text may name a type or a function, and any view that groups may rest on a primary key.
+  /// Any stored SQL may reference a type or a function, and any view with `GROUP BY` may rely on a
+  /// primary key.
   private static boolean concernsTexts(@Nullable Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
       case OwnType was -> !was.equals(now);
@@ -115,7 +117,8 @@ record Soundness(Schema schema) {
     };
   }
 
-  /// A view may name a column with its table's schema, or have a table's rows from a function.
+  /// A view may qualify a column with its table's schema, or get a table's row type from a
+  /// function.
   private boolean concernsViews(@Nullable Descriptor old, @Nullable Descriptor now) {
     return old instanceof Relation was
         && now instanceof Relation is
@@ -127,7 +130,7 @@ record Soundness(Schema schema) {
                         && function.relations().contains(is.id())));
   }
 
-  /// A view takes the columns of its query by their places, so more may come only at the end.
+  /// A view maps its query's columns by position, so new columns may appear only at the end.
   private static void requireSameColumns(
       Relation view, List<OutputColumn> was, List<OutputColumn> is) {
     int taken = view instanceof ViewDescriptor plain ? plain.columns().size() : was.size();
@@ -159,7 +162,7 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Returns the layout of a table as any router would make it.
+  /// Returns the layout of a table as any router would compute it.
   static TableLayout layout(TableDescriptor table, CatalogSnapshot catalog) {
     SessionContext session = SessionContext.FOR_TEXTS;
     CatalogView names = SystemTables.ofTexts(catalog);
@@ -172,12 +175,12 @@ record Soundness(Schema schema) {
       CatalogLevel.requireSealedCalls(schema.storage());
     }
     for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
-      // Other sessions do not know of it, and might replace the function.
+      // Other sessions cannot see a temporary table, and might replace the function.
       if (table.temporary()) {
         throw SqlError.unsupported(
             "a user-defined function in an index or a generated column of a temporary table");
       }
-      // Neither what it would EXECUTE can be pinned, nor the columns of a table.
+      // Neither dynamic SQL (`EXECUTE`) nor the columns of a table's row type can be pinned.
       if (function.reach() == Reach.WRITES || !function.relations().isEmpty()) {
         throw SqlError.unsupported(
             "an index or a generated column that calls function \"%s\", which has rows of a table, or seems to change or execute something,"
@@ -186,8 +189,8 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Binds a view's query. What else it names, such as a sequence, is looked for as its reader
-  /// would.
+  /// Binds a view's query. Other objects that it names, such as a sequence, are resolved as they
+  /// would be for a reader of the view.
   BoundQuery bind(Relation view, CatalogSnapshot catalog) {
     CatalogView along =
         new CatalogView(catalog, schema.session().searchPath(), SystemTables.byName());
@@ -195,9 +198,9 @@ record Soundness(Schema schema) {
     return QueryBinder.bind(query, along.inside(view), schema.session());
   }
 
-  /// Requires that those who read a view can go on with its new query.
+  /// Requires that a view's new query is compatible for the view's existing readers.
   ///
-  /// @param uses the relations that this names
+  /// @param uses the relations that the new query references
   void requireReplaceable(
       ViewDescriptor view, List<String> names, List<OutputColumn> columns, List<Integer> uses) {
     if (columns.size() < view.columns().size()) {
@@ -213,7 +216,7 @@ record Soundness(Schema schema) {
       SqlType type = schema.snapshot().type(view.types().get(i));
       int modifier = view.modifiers().get(i);
       OutputColumn now = columns.get(i);
-      // Earlier releases have stored the row of a table as a record.
+      // Earlier releases stored a table's row type as `record`.
       boolean typedSince = type.equals(Types.RECORD) && now.type().isComposite();
       if ((!type.equals(now.type()) && !typedSince) || modifier != now.modifier()) {
         throw new SqlError(

@@ -12,11 +12,11 @@ import io.halcyon.sql.type.TypeNames;
 import java.util.List;
 import java.util.Objects;
 
-/// What PostgreSQL can be told of how to store a table, vacuum it and sample it. None of it changes
-/// an answer, and there is nothing here that it could tune; but migrations stop if it is refused.
-/// So whoever says it is told that it has no effect.
+/// Validates PostgreSQL's storage, vacuum and statistics options for tables. They never change a
+/// query result and have nothing to tune here, but rejecting them would break migrations. The
+/// client gets a notice that they have no effect.
 record StorageHints(Schema schema) {
-  /// Returns whether an action of `ALTER TABLE` is about nothing else.
+  /// Returns whether an `ALTER TABLE` action only sets such an option.
   static boolean isOne(AlterAction action) {
     return switch (action) {
       case AlterAction.Options _ -> true;
@@ -41,7 +41,7 @@ record StorageHints(Schema schema) {
   }
 
   void takeOfTable(List<Option> options, boolean partitioned) {
-    // Definitions from PostgreSQL 11 and earlier say `oids = false`.
+    // Definitions from PostgreSQL 11 and earlier contain `oids = false`.
     for (Option option : options) {
       if (option.name().equals("oids") && BooleanText.read(LocalOption.text(option))) {
         throw new SqlError(

@@ -22,7 +22,7 @@ record StorageParameter(String name, Kind kind, double min, double max, List<Str
 
   static final StorageParameter FILLFACTOR = integer("fillfactor", 10, 100);
 
-  /// Those that a table and its `toast` namespace both have.
+  /// The parameters that a table and its `toast` namespace both have.
   private static final List<StorageParameter> OF_VACUUM =
       List.of(
           bool("autovacuum_enabled"),
@@ -40,7 +40,7 @@ record StorageParameter(String name, Kind kind, double min, double max, List<Str
           integer("autovacuum_multixact_freeze_table_age", 0, 2_000_000_000),
           integer("log_autovacuum_min_duration", -1, INT_MAX),
           bool("vacuum_truncate"),
-          // Of PostgreSQL 18, so that its dumps load.
+          // From PostgreSQL 18, so that its dumps load.
           integer("autovacuum_vacuum_max_threshold", -1, INT_MAX),
           real("vacuum_max_eager_freeze_failure_rate", 0, 1),
           choice(
@@ -91,7 +91,7 @@ record StorageParameter(String name, Kind kind, double min, double max, List<Str
     return new StorageParameter(name, Kind.REAL, min, max, List.of());
   }
 
-  /// @param words the three that an error names come first
+  /// @param words the valid values; an error message lists the first three
   static StorageParameter choice(String name, String... words) {
     return new StorageParameter(name, Kind.ENUM, 0, 0, List.of(words));
   }

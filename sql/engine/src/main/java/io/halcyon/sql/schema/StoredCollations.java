@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides which collations columns, domains, views and indexes are stored with.
 record StoredCollations(Schema schema) {
 
-  /// Returns the type of a column or domain with the `COLLATE` clause among its constraints.
+  /// Returns the type of a column or domain, with any `COLLATE` clause among its constraints
+  /// applied.
   SqlType declared(SqlType type, List<Constraint> constraints) {
     SqlType named = null;
     for (Constraint constraint : constraints) {
@@ -37,7 +38,7 @@ record StoredCollations(Schema schema) {
     return stored(named == null ? type : named);
   }
 
-  /// Returns the type of a column that is made of a query's.
+  /// Returns the stored type of a column that is derived from a query's output column.
   SqlType derived(SqlType type, String column) {
     if (Collation.INDETERMINATE.equals(type.collation())) {
       throw Collation.indeterminate("column \"%s\"".formatted(column));
@@ -71,7 +72,7 @@ record StoredCollations(Schema schema) {
     return type.collated(collation.refreshed());
   }
 
-  /// Returns a part of an index whose keys have the collation of a type.
+  /// Returns the index key part with the collation of the `wanted` type.
   IndexDescriptor.Part ofPart(IndexDescriptor.Part part, SqlType wanted, TableDescriptor table) {
     if (Collation.INDETERMINATE.equals(wanted.collation())) {
       throw Collation.indeterminate("index expression");
@@ -84,8 +85,8 @@ record StoredCollations(Schema schema) {
     return part.collated(collation == null || inherited ? null : collation.refreshed());
   }
 
-  /// Returns a table whose keys are about to be rewritten, with the current versions of its
-  /// collations.
+  /// Returns the table with the current versions of its collations. Its keys must be about to be
+  /// rewritten.
   static TableDescriptor refreshed(TableDescriptor table) {
     return table
         .withColumns(
@@ -105,7 +106,7 @@ record StoredCollations(Schema schema) {
     return collation == null ? null : collation.refreshed();
   }
 
-  /// Returns a name as stored texts have it.
+  /// Returns a collation name for stored SQL, schema-qualified if the collation is user-defined.
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     CollationDescriptor own = view.ownCollation(name.parts());
     return own == null

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE`.
+/// Executes `ALTER TABLE`.
 final class TableAlterer {
   private final Schema schema;
 
@@ -153,7 +153,7 @@ final class TableAlterer {
             .toUpperCase(Locale.ROOT);
   }
 
-  /// `ALTER CONSTRAINT`: returns the table with a foreign key that waits as it is said to.
+  /// Applies `ALTER CONSTRAINT`: returns the table with the foreign key's new deferrability.
   private static TableDescriptor deferring(
       TableDescriptor table, String name, Constraint.Attributes said) {
     if (Lists.any(table.foreignKeys(), key -> key.name().equals(name))) {
@@ -170,7 +170,7 @@ final class TableAlterer {
                 .formatted(name, table.name()));
   }
 
-  /// `VALIDATE CONSTRAINT`: returns the table with the constraint known to hold.
+  /// Applies `VALIDATE CONSTRAINT`: returns the table with the constraint marked as valid.
   private static TableDescriptor validated(TableDescriptor table, String name) {
     if (table.checks().stream().anyMatch(check -> check.name().equals(name))) {
       return table.withChecks(
@@ -194,7 +194,7 @@ final class TableAlterer {
             .formatted(name, table.name()));
   }
 
-  /// @param retyped columns that the statement has changed so far
+  /// @param retyped the columns whose type the statement has changed so far
   private void setType(
       TableDescriptor table,
       AlterAction.SetType set,
@@ -290,7 +290,7 @@ final class TableAlterer {
     schema.put(new TableMaker(schema).settled(changed, each -> each.id() == column.id()));
   }
 
-  /// The default of a generated column or an identity is what makes it one.
+  /// Rejects a generated or identity column, which is defined by its default expression.
   private static void requirePlain(TableDescriptor table, ColumnDescriptor column) {
     if (column.generated() != Generated.NO) {
       throw new SqlError(

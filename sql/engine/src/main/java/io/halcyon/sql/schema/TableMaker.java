@@ -35,7 +35,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE TABLE`, and the making of columns.
+/// Executes `CREATE TABLE` and builds column descriptors.
 final class TableMaker {
   private static final int IDS_EXPECTED_MAX = 8;
 
@@ -47,7 +47,7 @@ final class TableMaker {
     this.schema = schema;
   }
 
-  /// A column, with what of its constraints belongs to the table.
+  /// A column, with those of its constraints that are stored on the table.
   record Made(ColumnDescriptor column, List<Constraint> constraints) {}
 
   String create(TableStatement.CreateTable create) {
@@ -60,7 +60,7 @@ final class TableMaker {
       return "CREATE TABLE";
     }
     String name = create.name().last();
-    // Itself, its primary index, and some for sequences and constraints.
+    // Ids for the table, its primary index, and some sequences and constraints.
     schema.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
     int id = schema.newId();
     TableStatement.PartitionOf of = create.partitionOf();
@@ -134,15 +134,15 @@ final class TableMaker {
     keys.forEach(made::addKey);
     constraints.forEach(made::addExclusion);
     made.checks(constraints);
-    // A table may refer to itself, so it must be known.
+    // A foreign key may reference the table itself, so the table must be in the catalog first.
     schema.transaction().edit().put(made.table());
     schema.transaction().catalogChanged();
     constraints.forEach(constraint -> made.addForeignKey(constraint, true));
     return made.table();
   }
 
-  /// Returns the keys among constraints. Of those that say the same the primary or else the first
-  /// one is made, with the first name that any has.
+  /// Returns the key constraints without duplicates. Of equivalent keys, the primary key or else
+  /// the first one remains, with the first explicit name among them.
   private static List<Constraint> distinctKeys(List<Constraint> constraints) {
     List<Constraint> keys =
         new ArrayList<>(
@@ -199,7 +199,7 @@ final class TableMaker {
     }
   }
 
-  /// Makes a column. Its keys, checks and references are for the table.
+  /// Builds a column. Its keys, checks and foreign keys are returned as table constraints.
   Made column(
       TableStatement.Column column, int id, int tableId, String tableName, SchemaDescriptor place) {
     TypeName typeName = column.type();
@@ -263,7 +263,7 @@ final class TableMaker {
                         key.onDelete())));
         case Constraint.Check _, Constraint.Exclusion _ -> ofTable.add(constraint);
         case Constraint.Collation _ -> {
-          // It is part of the type.
+          // The collation is applied to the type below.
         }
       }
     }
@@ -286,7 +286,7 @@ final class TableMaker {
     return new Constraint(constraint.at(), constraint.name(), body, constraint.attributes());
   }
 
-  /// @throws SqlError if there are no columns of a type
+  /// @throws SqlError if a column cannot have this type
   static void requireStorable(SqlType type, String column, Position at) {
     requireNoPseudoType(type, column);
     boolean plain =
@@ -305,7 +305,7 @@ final class TableMaker {
     };
   }
 
-  /// Makes the sequence of a column; returns the column's default.
+  /// Creates the sequence of a column and returns the column's default expression.
   String sequence(
       String column,
       SqlType type,
@@ -331,7 +331,8 @@ final class TableMaker {
     return "nextval(" + Texts.sequence(made.id()) + ")";
   }
 
-  /// Returns a new table with keys where they belong: those of a temporary one are the session's.
+  /// Returns a new table with the storage id for its location: session storage if it is temporary,
+  /// otherwise its placement group.
   private TableDescriptor placed(
       TableDescriptor made,
       TableStatement.OnCommit onCommit,
@@ -350,7 +351,7 @@ final class TableMaker {
     return group == 0 ? made : made.stored(schema.newNumber(made, group));
   }
 
-  /// Makes a table without any constraint.
+  /// Builds a table without constraints.
   ///
   /// @param view null unless it is a materialized view
   TableDescriptor bare(
@@ -374,7 +375,7 @@ final class TableMaker {
     return made.table();
   }
 
-  /// Returns the column that is the key of a table that has no other.
+  /// Returns the hidden key column for a table without a primary key.
   static ColumnDescriptor hiddenKey(int id) {
     return new ColumnDescriptor(
         id, "", Types.UUID, -1, true, HIDDEN_DEFAULT, Generated.NO, true, null, null);
@@ -388,9 +389,9 @@ final class TableMaker {
     return keys.build();
   }
 
-  /// Binds a default once, and returns it as the catalog is to keep it.
+  /// Binds a default expression and returns its stored form.
   ///
-  /// @param column whose default it is, or domain
+  /// @param column the name of the column or domain that has the default
   static String settledDefault(
       Schema schema, String text, String column, SqlType type, int modifier) {
     Expression written = Texts.parseUnresolved(text);
@@ -406,19 +407,20 @@ final class TableMaker {
     }
   }
 
-  /// Binds all defaults and checks of a table once, so that none is kept that means nothing.
+  /// Binds all defaults and checks of a table, so that no invalid expression is stored.
   ///
-  /// @param written the columns whose defaults are still as this statement has written them
-  /// @return the table with these as the catalog is to keep them
+  /// @param written selects the columns whose defaults are still unresolved text from this
+  ///     statement
+  /// @return the table with those defaults in stored form
   TableDescriptor settled(TableDescriptor table, Predicate<ColumnDescriptor> written) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
-    // What is kept already does not go by this session's search path.
+    // Expressions that are already stored do not use this session's search path.
     CatalogView stored = SystemTables.ofTexts(schema.snapshot());
     RowExpressions overRow = RowExpressions.over(stored, schema.session(), relation);
     TableDescriptor settled = table;
     for (ColumnDescriptor column : table.columns()) {
       String text = column.defaultText();
-      // The system's own defaults call the built-in functions, whatever is on the search path.
+      // System-generated defaults call built-in functions, regardless of the search path.
       if (text == null || column.hidden()) {
         continue;
       }

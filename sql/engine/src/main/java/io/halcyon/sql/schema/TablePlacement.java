@@ -63,7 +63,8 @@ record TablePlacement(Schema schema) {
     return true;
   }
 
-  /// As in PostgreSQL, only the database's own tablespace needs no privilege.
+  /// Returns a tablespace's group after checking privileges. As in PostgreSQL, only the database's
+  /// default tablespace needs none.
   private int permitted(String name) {
     int group = tablespaces().groupNamed(name);
     if (group != ofDatabase()) {
@@ -99,7 +100,7 @@ record TablePlacement(Schema schema) {
     }
   }
 
-  /// `SET TABLESPACE`. Partitions in the table's old tablespace follow it; others stay.
+  /// Executes `SET TABLESPACE`. Partitions in the table's old tablespace move with it; others stay.
   void move(TableDescriptor table, String name, boolean only) {
     if (table.temporary()) {
       requireNoneOfTemporary(name);
@@ -124,8 +125,8 @@ record TablePlacement(Schema schema) {
         schema.snapshot().partitions().subtree(table), each -> each.group() == table.group());
   }
 
-  /// Returns a database with another default tablespace. The tables in the old one move only if it
-  /// is the transaction's database; `sql.engine.TablespaceMove` sees to it that it is.
+  /// Returns the database with a new default tablespace. Tables in the old tablespace move only if
+  /// this is the transaction's database, which `sql.engine.TablespaceMove` ensures.
   DatabaseDescriptor move(DatabaseDescriptor database, String name) {
     int from = tablespaces().groupOf(database);
     int to = tablespaces().groupNamed(name);

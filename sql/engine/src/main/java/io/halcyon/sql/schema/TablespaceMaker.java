@@ -16,9 +16,9 @@ import io.halcyon.sql.role.Owners;
 import java.util.Objects;
 import java.util.Set;
 
-/// The statements about tablespaces.
+/// Executes DDL on tablespaces.
 record TablespaceMaker(Schema schema) {
-  /// @param implicit whether the statement is not in a block
+  /// @param implicit whether the statement runs outside an explicit transaction
   String create(ObjectStatement.CreateTablespace create, boolean implicit) {
     DatabaseMaker.requireNoBlock("CREATE TABLESPACE", implicit);
     String name = create.name();
@@ -59,7 +59,8 @@ record TablespaceMaker(Schema schema) {
     return "CREATE TABLESPACE";
   }
 
-  /// The cluster learns of the new rule after the commit, so a failed statement moves nothing.
+  /// Executes `ALTER TABLESPACE`. The new placement rule is published after the commit, so a failed
+  /// statement moves no data.
   String alter(ObjectStatement.AlterTablespace alter) {
     TablespaceDescriptor old = owned(alter.name());
     PlacementOptions options =

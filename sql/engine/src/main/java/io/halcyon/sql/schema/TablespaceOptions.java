@@ -16,7 +16,7 @@ final class TablespaceOptions {
 
   private TablespaceOptions() {}
 
-  /// Returns options with some set or reset.
+  /// Returns the old options with the written ones set or reset.
   static PlacementOptions apply(PlacementOptions old, List<Option> written, boolean reset) {
     Map<String, String> labels = old.labels();
     String leaderZone = old.leaderZone();

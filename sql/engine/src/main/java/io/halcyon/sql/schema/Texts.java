@@ -42,12 +42,13 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions and queries as the catalog keeps them: as text, which is bound again by every router
-/// and for every session. So what it means must not depend on the settings of who has written it:
-/// users' types and functions are named with their schema, sequences by their OIDs, and dates and
-/// times as they are read everywhere. Stateless.
+/// Converts expressions and queries to the text that the catalog stores. Every router and session
+/// binds that text again, so its meaning must not depend on the author's settings. User-defined
+/// types and functions are schema-qualified, sequences are referenced by OID, and dates and times
+/// use a session-independent format. Stateless.
 final class Texts {
-  /// A string or a quoted name, which are skipped, or what the printer makes of {@link #sequence}.
+  /// Matches a string literal or quoted identifier, which is skipped, or the printed form of {@link
+  /// #sequence}.
   private static final Pattern PRINTED_RELATION =
       Pattern.compile("'[^']*+'|\"[^\"]*+\"|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
@@ -60,39 +61,41 @@ final class Texts {
     return new Parser(ParserConfig.DEFAULT).expression(text);
   }
 
-  /// Returns how texts name a sequence, or another relation as a value.
+  /// Returns the stored form of a `regclass` reference to a sequence or other relation.
   static String sequence(int id) {
     return id + Dependencies.AS_SEQUENCE;
   }
 
-  /// Returns whether a column's default takes from a sequence.
+  /// Returns whether a column's default uses a sequence.
   static boolean takesFrom(ColumnDescriptor column, int sequence) {
     String text = column.defaultText();
     return text != null && Dependencies.relationsIn(text).contains(sequence);
   }
 
-  /// Returns the text of an expression over the columns of one table, or over none.
+  /// Returns the stored text of an expression over the columns of at most one table.
   ///
-  /// @param bound what it means in the session that has written it
-  /// @throws SqlError 0A000 if it has a query, which would be run with nobody's rights checked
+  /// @param bound the expression as bound in its author's session
+  /// @throws SqlError 0A000 if it contains a subquery, which would run without privilege checks
   static String of(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "a default or check constraint");
     return of(written, bound, calls(bound, view), view, 1);
   }
 
-  /// Returns the text of a trigger's condition, whose columns say whether they are `old` or `new`.
+  /// Returns the stored text of a trigger's condition, whose columns are qualified with `old` or
+  /// `new`.
   static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "trigger WHEN condition");
     return of(written, bound, calls(bound, view), view, 2);
   }
 
-  /// Returns the text of a policy's condition, whose columns may say which table they are of.
+  /// Returns the stored text of a policy's condition, whose columns may be qualified with a table
+  /// name.
   static String ofPolicy(
       Expression written, BoundExpression bound, ReadingGuard read, CatalogView view) {
     return of(written, bound, read.calls(), view, 2);
   }
 
-  /// As {@link ReadingGuard#calls}, of an expression without queries.
+  /// Like {@link ReadingGuard#calls}, for an expression without subqueries.
   private static Map<Integer, Integer> calls(BoundExpression bound, CatalogView view) {
     Map<Integer, Integer> calls = new HashMap<>();
     UserCalls.visit(
@@ -105,7 +108,7 @@ final class Texts {
     return calls;
   }
 
-  /// @param kept how many parts of a column's name are
+  /// @param kept how many trailing parts of a qualified column name to keep
   private static String of(
       Expression written,
       BoundExpression bound,
@@ -113,7 +116,8 @@ final class Texts {
       CatalogView view,
       int kept) {
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
-    // The views that a policy reads have places in texts of their own.
+    // Positions inside the views that a policy reads refer to those views' own texts, so they are
+    // skipped.
     UserCalls.visit(
         bound,
         each -> {
@@ -153,13 +157,13 @@ final class Texts {
           @Override
           public QualifiedName type(QualifiedName name) {
             QualifiedName whole = withSchema(name, view);
-            // Layouts are made along a path of just that.
+            // Table layouts are bound with a search path of only `public`.
             return whole.parts().getFirst().equals("public") ? name : whole;
           }
 
           @Override
           public List<String> column(List<String> parts) {
-            // The table may get another name.
+            // The table may be renamed later.
             return parts.subList(Math.max(0, parts.size() - kept), parts.size());
           }
 
@@ -170,8 +174,8 @@ final class Texts {
         });
   }
 
-  /// Returns the place of a string that may be read as a `regclass`, by itself or by the cast
-  /// around it; null for any other expression.
+  /// Returns the position of a string literal that may resolve to a `regclass`, implicitly or
+  /// through a cast. Returns null for any other expression.
   private static @Nullable Position regclassLiteral(Expression expression) {
     return switch (expression) {
       case Expression.StringLiteral literal -> literal.at();
@@ -188,7 +192,7 @@ final class Texts {
     return type.name().last().equals("regclass");
   }
 
-  /// @param where the expression stands
+  /// @param where describes the expression's context, for the error message
   static void requireNoSubquery(BoundExpression expression, String where) {
     if (expression instanceof BoundExpression.Subquery) {
       throw new SqlError(
@@ -207,7 +211,7 @@ final class Texts {
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     OwnType own = view.ownType(name.parts());
     SqlType meant = view.type(name.parts());
-    // Nothing would keep the table from being renamed or dropped.
+    // No dependency would prevent the table from being renamed or dropped.
     if (meant != null && RowTypes.relation(meant.oid()) != 0) {
       throw SqlError.unsupported(
           "the type of a table's rows in a view, a default, a check or an index", name.at());
@@ -218,7 +222,7 @@ final class Texts {
             name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
   }
 
-  /// @param calls as of {@link ReadingGuard#calls}
+  /// @param calls see {@link ReadingGuard#calls}
   static QualifiedName functionWithSchema(
       QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
     List<FunctionDescriptor> own = view.madeFunctions(name.parts());
@@ -237,8 +241,8 @@ final class Texts {
     return new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
   }
 
-  /// Returns the text of a default that is yet to be resolved. One that is copied from another
-  /// table goes on meaning the built-in functions that it did.
+  /// Returns the text of a default that has not been resolved yet. A default copied from another
+  /// table keeps calling the same built-in functions.
   static String unresolved(Expression value, CatalogView view) {
     return Printer.print(
         value,
@@ -255,18 +259,20 @@ final class Texts {
         });
   }
 
-  /// The default of a serial column is resolved already: no statement's is spelt like it.
+  /// Parses an unresolved default. The default of a serial column is already resolved; no
+  /// user-written default prints in that form.
   static Expression parseUnresolved(String text) {
     return SERIAL.matcher(text).matches()
         ? parse(text)
         : new Parser(ParserConfig.DEFAULT).newExpression(text);
   }
 
-  /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.
+  /// Qualifies a function-style cast. A call such as `inet(x)` is a cast only while no function of
+  /// that name is on the search path.
   private static QualifiedName castWithSchema(QualifiedName name, CatalogView view) {
     if (Catalog.BUILT_IN.functions(name.parts()).isEmpty()
         && !Extension.overloads(name.last()).isEmpty()) {
-      // With its schema, a user's function of that name could take its place later.
+      // If the name were schema-qualified, a user-defined function could later capture the call.
       return new QualifiedName(name.at(), List.of(name.last()));
     }
     if (name.parts().size() > 1 || !view.functions(name.parts()).isEmpty()) {
@@ -280,8 +286,8 @@ final class Texts {
     return one.category() == 'D' || one.isRanges();
   }
 
-  /// Returns a literal as it was written if it means the same wherever it is read, else as its
-  /// value.
+  /// Returns a literal as written if it has the same value in every session, otherwise the
+  /// canonical text of its value.
   private static String everywhere(BoundExpression.Constant meant, String written) {
     String value = write(meant.type(), Objects.requireNonNull(meant.value()));
     try {
@@ -292,14 +298,14 @@ final class Texts {
     }
   }
 
-  /// Returns a value as the catalog keeps it.
+  /// Returns the stored text of a value.
   static String write(SqlType type, Object value) {
     return TextFormats.write(type, value, SessionContext.FOR_TEXTS);
   }
 
-  /// Returns a value of a type that has changed as the catalog keeps it.
+  /// Returns the stored text of a value whose type has been altered.
   static String writeAnew(SqlType type, Object value) {
-    // An array knows the type of its elements as it was.
+    // An array value still refers to the old version of its element type.
     return write(
         type,
         value instanceof SqlArray(_, int[] lengths, int[] lowerBounds, var elements)
@@ -307,7 +313,7 @@ final class Texts {
             : value);
   }
 
-  /// Returns what literals have become, by their places.
+  /// Returns the constants that literals were bound to, keyed by source offset.
   private static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
     Map<Integer, BoundExpression.Constant> found = new HashMap<>();
     Deque<BoundExpression> left = new ArrayDeque<>(List.of(bound));
@@ -320,14 +326,15 @@ final class Texts {
     return found;
   }
 
-  /// Casts add numbers and truth values at the places of their operands.
+  /// Excludes numbers and booleans, because casts add such constants at the positions of their
+  /// operands.
   private static boolean isLiteral(BoundExpression.Constant constant) {
     SqlType type = constant.type();
     return constant.value() != null
         && ("NB".indexOf(type.category()) < 0 || type.equals(Types.REGCLASS));
   }
 
-  /// Returns a text with another name for a column.
+  /// Returns the text with a column renamed.
   static String renamingColumn(String text, String name, String newName) {
     return respellingColumns(
         text,
@@ -339,7 +346,7 @@ final class Texts {
         });
   }
 
-  /// Returns a text with other parts for the names of its columns.
+  /// Returns the text with `respelled` applied to every column reference.
   static String respellingColumns(String text, UnaryOperator<List<String>> respelled) {
     return print(
         parse(text),
@@ -351,10 +358,11 @@ final class Texts {
         });
   }
 
-  /// Returns a text whose literals of a type that has changed stand for the values that they did.
+  /// Returns the text with literals of an altered type rewritten to denote the same values as
+  /// before.
   ///
-  /// @param binder finds out what it has meant
-  /// @param after the catalog with the changed type
+  /// @param binder binds the text against the old catalog
+  /// @param after the catalog with the altered type
   static String keepingValues(
       String text,
       Function<Expression, BoundExpression> binder,

@@ -6,7 +6,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// What `REFERENCING` of a trigger says, checked (PostgreSQL manual, `CREATE TRIGGER`).
+/// The validated transition table names of a trigger's `REFERENCING` clause (PostgreSQL manual,
+/// `CREATE TRIGGER`).
 record TransitionNames(@Nullable String oldTable, @Nullable String newTable) {
   static TransitionNames of(RoutineStatement.CreateTrigger create) {
     String old = null;

@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The statements about triggers (docs/adr/0072).
+/// Executes DDL on triggers (docs/adr/0072).
 record TriggerMaker(Schema schema) {
   String create(RoutineStatement.CreateTrigger create) {
     requireSupported(create);
@@ -98,7 +98,8 @@ record TriggerMaker(Schema schema) {
     return column.id();
   }
 
-  /// Views have those that are called in place of a change, and only views.
+  /// Requires the trigger to suit its relation. Views have only `INSTEAD OF` triggers, and only
+  /// views have them.
   private static void requireFitting(RoutineStatement.CreateTrigger create, Relation relation) {
     boolean instead = create.timing().equals("INSTEAD OF");
     if (relation instanceof TableDescriptor) {
@@ -289,10 +290,10 @@ record TriggerMaker(Schema schema) {
     replace(table, old, change.apply(old));
   }
 
-  /// Removes the triggers that name a column, because it goes; without `cascade` it only names
-  /// them.
+  /// Removes the triggers that reference a column that is being dropped. Without `cascade`, only
+  /// returns their descriptions.
   ///
-  /// @param part the column, in words
+  /// @param part describes the column in messages
   List<String> removeWith(
       TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
     List<String> dependents = new ArrayList<>();

@@ -9,9 +9,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.function.UnaryOperator;
 
-/// `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. `ALL` includes those that PostgreSQL would
-/// have for foreign keys, one on either side; fixtures of tests and `pg_restore` switch them off to
-/// write rows in any order. Nothing is checked when they are switched on again.
+/// Executes `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. `ALL` includes the system
+/// triggers that PostgreSQL would have on each side of a foreign key. Test fixtures and
+/// `pg_restore` disable those to write rows in any order. Enabling them again validates nothing.
 record TriggerSwitch(Schema schema) {
   void turn(TableDescriptor table, AlterAction.Simple action) {
     QualifiedName name = action.name();

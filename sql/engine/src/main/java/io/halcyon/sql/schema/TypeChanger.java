@@ -34,8 +34,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE … ALTER COLUMN … TYPE`: the rows are to be written anew, unless their values and
-/// entries stay the same. The new value is computed from the row as the statement has found it.
+/// Executes `ALTER TABLE … ALTER COLUMN … TYPE`. The table is rewritten unless its stored values
+/// and index entries stay the same. The new value is computed from the row as it was before the
+/// statement.
 final class TypeChanger {
   private static final Set<SqlType> TEXTS = Set.of(Types.TEXT, Types.VARCHAR);
   private static final Set<SqlType> WHOLE = Set.of(Types.INT2, Types.INT4, Types.INT8);
@@ -106,16 +107,16 @@ final class TypeChanger {
     }
   }
 
-  /// Fits the table's indexes to its new types, and requires that its checks, defaults and
-  /// generated columns do. Called for a statement's last change: they may compare columns that
-  /// change together.
+  /// Adapts the table's indexes to the new types, and validates its checks, defaults and generated
+  /// columns. Called after a statement's last type change, because these expressions may compare
+  /// columns that change together.
   void finish() {
     try {
       TableDescriptor changed = withTypedIndexes(schema.snapshot().table(table.id()));
       var _ = new TableMaker(schema).settled(changed, _ -> false);
       schema.put(changed);
     } catch (SqlError e) {
-      // Its place is in a stored text, not in this statement.
+      // The error position refers to stored SQL, not to this statement.
       throw e.nowhere();
     }
   }
@@ -145,7 +146,7 @@ final class TypeChanger {
     return of.relation(schema.snapshot().schemaName(of.schema()));
   }
 
-  /// Binds what the column's values become.
+  /// Binds the expression that computes the column's new value.
   private BoundExpression value() {
     Expression using = set.using();
     Expression written =
@@ -174,7 +175,7 @@ final class TypeChanger {
     return value;
   }
 
-  /// Requires that nothing else keeps the type of the column, in its own type or its rows.
+  /// Requires that no generated column, policy or view depends on the column.
   private void requireUnused() {
     for (ColumnDescriptor other : table.columns()) {
       String text = other.defaultText();
@@ -224,7 +225,7 @@ final class TypeChanger {
         || BoundTrees.anyChild(expression, this::uses);
   }
 
-  /// `COLLATE "C"` orders as no collation does, but prevails over or conflicts with others in
+  /// `COLLATE "C"` sorts like no collation, but overrides or conflicts with other collations in
   /// expressions.
   private boolean changesDerivation() {
     return !Objects.equals(type.collation(), column.collation())
@@ -243,7 +244,7 @@ final class TypeChanger {
       return part;
     }
     SqlType derived = expressions.bind(Texts.parse(text)).type();
-    // Keys that stay must keep their version.
+    // Keys that are not rewritten must keep their collation version.
     return stored.hasOutdatedKeys() && derived.collatesLike(stored)
         ? part
         : new StoredCollations(schema).ofPart(part, derived, changed);
@@ -256,7 +257,7 @@ final class TypeChanger {
         && modifier == column.modifier();
   }
 
-  /// Returns whether all that is stored is the same for the new type.
+  /// Returns whether the stored values are valid and identical under the new type.
   private boolean sameValues() {
     boolean wider =
         modifier < 0
@@ -266,7 +267,7 @@ final class TypeChanger {
     return set.using() == null && TEXTS.contains(column.sqlType()) && TEXTS.contains(type) && wider;
   }
 
-  /// Returns the table with the column's new type, and checks that mean what they did.
+  /// Returns the table with the column's new type, and its checks rewritten to keep their meaning.
   private TableDescriptor typed(TableDescriptor of, @Nullable String missing) {
     ColumnDescriptor made =
         new ColumnDescriptor(
@@ -285,8 +286,9 @@ final class TypeChanger {
         Lists.map(of.checks(), check -> check.respelled(condition(check.condition(), changed))));
   }
 
-  /// Returns the condition of a check with casts where its literals would be read as another type
-  /// than they were. A `varchar` has been converted for each operator, and goes on to be.
+  /// Returns a check's condition with casts added to literals that would otherwise resolve to a
+  /// different type. A `varchar` column was implicitly cast to text for each operator, so that cast
+  /// becomes explicit.
   private String condition(String text, TableDescriptor changed) {
     if (TEXTS.contains(column.sqlType()) && TEXTS.contains(type)) {
       return text;
@@ -330,7 +332,8 @@ final class TypeChanger {
         && parts.equals(List.of(column.name()));
   }
 
-  /// Built-in types go by their names in `pg_type`: `character` and `bit` would cut the value.
+  /// Uses the `pg_type` names of built-in types, because a cast to `character` or `bit` would
+  /// truncate the value.
   private String cast(Expression operand, SqlType to) {
     String name =
         to.oid() < CatalogSnapshot.FIRST_USER_ID
@@ -339,7 +342,7 @@ final class TypeChanger {
     return "CAST(%s AS %s)".formatted(Printer.print(operand), name);
   }
 
-  /// Returns what the literals of a condition are read as; nothing if it cannot be bound as it is.
+  /// Returns the resolved literals of a condition; empty if the condition does not bind.
   private Literals literals(Expression condition, TableDescriptor of) {
     Literals literals = new Literals();
     RowExpressions expressions =
@@ -354,7 +357,8 @@ final class TypeChanger {
     }
   }
 
-  /// With another type the same text may mean a function that depends on the session.
+  /// Rechecks immutability: with a new column type, the same text may resolve to a
+  /// session-dependent function.
   private static BoundExpression immutable(BoundExpression bound, String what) {
     if (!Immutable.is(bound)) {
       throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, IndexMaker.notImmutable(what));
@@ -362,8 +366,8 @@ final class TypeChanger {
     return bound;
   }
 
-  /// Returns the column's default: what it is made of, if that can be converted to the new type
-  /// instead. A literal is of the old type.
+  /// Returns the column's default, whose uncoerced expression must be assignable to the new type. A
+  /// string literal has the old type.
   private @Nullable String defaultText() {
     String text = column.defaultText();
     boolean sameType = type.equals(column.sqlType());

@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `DROP`, `RENAME`, `SET SCHEMA` and `COMMENT` of types and domains.
+/// Executes `DROP`, `RENAME`, `SET SCHEMA` and `COMMENT` for types and domains.
 final class TypeEditor {
   private final Schema schema;
   private final EnumMaker types;
@@ -54,7 +54,7 @@ final class TypeEditor {
     };
   }
 
-  /// Returns the type that a statement speaks of.
+  /// Returns the type that a statement refers to.
   OwnType find(ObjectRef object) {
     QualifiedName name = name(object);
     if (object.kind() == ObjectKind.DOMAIN) {
@@ -84,7 +84,7 @@ final class TypeEditor {
       named.add(type == null ? find(object) : type);
     }
     Set<Integer> together = Set.copyOf(Lists.map(named, OwnType::id));
-    // One may take another along, so all rights are checked first.
+    // Dropping one type may cascade to another, so all privileges are checked first.
     named.forEach(each -> schema.consequences().ofDropping(each.id(), each.schema(), () -> {}));
     schema
         .consequences()
@@ -92,9 +92,9 @@ final class TypeEditor {
     return "DROP " + drop.kind().words();
   }
 
-  /// Removes a type, unless it has gone with something else.
+  /// Removes a type, unless a cascade has already removed it.
   ///
-  /// @param cascade whether the columns, views and domains that are of it go, too
+  /// @param cascade whether to also drop the columns, views and domains that use it
   /// @param together objects that are removed in the same statement
   void remove(OwnType type, boolean cascade, Set<Integer> together) {
     if (schema.snapshot().find(type.id()) == null) {
@@ -115,7 +115,7 @@ final class TypeEditor {
       removeDependents(type, together);
     }
     dependents.addAll(dependents(type));
-    // The default of a column of the type goes with the column.
+    // The default of a column of this type is dropped with the column.
     if (dependents.isEmpty()) {
       dependents.addAll(
           new ExpressionUses(
@@ -169,7 +169,7 @@ final class TypeEditor {
   private void removeDependents(OwnType type, Set<Integer> together) {
     for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (schema.snapshot().find(other.id()) == null) {
-        continue; // gone with another one
+        continue; // already dropped by a cascade
       }
       if (other instanceof Relation relation && reads(relation, type)) {
         new Dropper(schema).cascadeTo(relation, Set.of());
@@ -178,7 +178,7 @@ final class TypeEditor {
         schema.cascadesTo("type " + domain.name());
         remove(domain, true, together);
       }
-      // The whole type goes, where PostgreSQL drops only the attribute.
+      // The whole composite type is dropped; PostgreSQL drops only the attribute.
       if (other instanceof CompositeDescriptor composite && composite.has(type)) {
         schema.cascadesTo("composite type " + composite.name());
         remove(composite, true, together);
@@ -206,8 +206,8 @@ final class TypeEditor {
                 && means(Texts.typeNames((Query) Parser.parse(query).getFirst()), type)));
   }
 
-  /// That a text has the word is not enough: anybody could drop the views of others with a type
-  /// that is called like one of their columns.
+  /// Returns whether one of the names resolves to the type. A textual match is not enough: any user
+  /// could then drop others' views through a type named like one of their columns.
   private boolean means(List<List<String>> typeNames, OwnType type) {
     CatalogView view = SystemTables.ofTexts(schema.snapshot());
     return typeNames.stream()
@@ -219,7 +219,7 @@ final class TypeEditor {
   void removeColumn(TableDescriptor table, ColumnDescriptor column) {
     if (!(schema.snapshot().find(table.id()) instanceof TableDescriptor now)
         || !Lists.any(now.columns(), each -> each.id() == column.id())) {
-      return; // gone with a column of its parent
+      return; // already dropped with the parent's column
     }
     Position at = new Position(0);
     QualifiedName name =
@@ -261,7 +261,7 @@ final class TypeEditor {
     return "COMMENT";
   }
 
-  /// Expressions are kept as text, which would lose the type.
+  /// Requires that no stored expression names the type, because its text would no longer resolve.
   private void requireUnnamed(OwnType type, Position at) {
     for (Descriptor other : schema.snapshot().dependents(type.id())) {
       if (Dependencies.names(other, type)) {

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Refuses a change after which a name would mean two things, whatever statement has made it. Those
-/// that did so before stand in nobody's way. Stateless.
+/// Rejects any DDL after which two objects would have the same name. Duplicates that existed before
+/// the statement are tolerated. Stateless.
 final class UniqueNames {
   private UniqueNames() {}
 

@@ -83,7 +83,7 @@ public final class Uses {
           BoundQuery.Given _,
           BoundQuery.Working _,
           BoundQuery.Changed _ -> {
-        // Nothing is read.
+        // These nodes read no relation.
       }
     }
   }

@@ -26,7 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE VIEW`.
+/// Executes `CREATE VIEW` and changes view options.
 record ViewMaker(Schema schema) {
   String create(TableStatement.CreateView create) {
     Query query = create.recursive() ? recursion(create) : create.query();
@@ -87,7 +87,7 @@ record ViewMaker(Schema schema) {
     }
   }
 
-  /// Returns the view that the new one replaces; null if its name is free.
+  /// Returns the view that the new one replaces, or null if the name is unused.
   private @Nullable ViewDescriptor replaced(
       TableStatement.CreateView create, SchemaDescriptor place) {
     String name = create.name().last();
@@ -127,7 +127,7 @@ record ViewMaker(Schema schema) {
         List.of());
   }
 
-  /// `ALTER VIEW … SET (…)` and `RESET (…)`.
+  /// Executes `ALTER VIEW … SET (…)` and `RESET (…)`.
   void alter(ViewDescriptor view, AlterAction.Options action) {
     put(with(view, action.options(), action.reset()));
   }

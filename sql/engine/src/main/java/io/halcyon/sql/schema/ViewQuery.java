@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The query of a view as the catalog keeps it (see {@link Texts}): its names and times mean what
-/// they did to its author, whatever a reader's settings are.
+/// Prints a view's query in stored form (see {@link Texts}). Names and time literals keep the
+/// meaning that they had for the author, regardless of a reader's settings.
 ///
-/// @param calls as of {@link ReadingGuard#calls}
+/// @param calls see {@link ReadingGuard#calls}
 record ViewQuery(Literals literals, Map<Integer, Integer> calls, CatalogView view)
     implements Spelling {
   /// Returns the text of a query that has been bound.
@@ -36,7 +36,8 @@ record ViewQuery(Literals literals, Map<Integer, Integer> calls, CatalogView vie
   public String literal(Position at, String value) {
     long index = regclass(at, value);
     if (index != 0) {
-      // By name, as nothing keeps an index from being dropped and made again.
+      // An index is referenced by name, because nothing prevents it from being dropped and
+      // recreated.
       return Objects.requireNonNullElse(
           SystemTexts.nameOfIndex(index, List.of(), view.snapshot()), value);
     }

@@ -16,13 +16,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Other texts for the query of a view, for when a column changes of a relation that it names.
-/// Whether one means the same is for {@link ViewsOf} to find out.
+/// Generates candidate rewrites of a view's query after a column of a referenced relation changes.
+/// {@link ViewsOf} determines whether a candidate preserves the meaning.
 record ViewSpellings(Relation view, int relation) {
-  /// Returns texts to try when a column is renamed, the plainest first. The last calls the columns
-  /// what they were called, and so fits whatever the query does.
+  /// Returns the candidates for a column rename, simplest first. The last one aliases the columns
+  /// to their old names, and so suits any query.
   ///
-  /// @param names of the relation's columns until now
+  /// @param names the relation's column names before the rename
   Stream<String> renaming(List<String> names, String name, String newName) {
     Set<List<String>> written = new LinkedHashSet<>();
     var _ =
@@ -65,14 +65,15 @@ record ViewSpellings(Relation view, int relation) {
         });
   }
 
-  /// Returns the text for when a column is gone: names that the query gives to the columns go by
-  /// their places.
+  /// Returns the query text after a column is dropped. Column alias lists are positional, so they
+  /// lose that position.
   String without(int place) {
     return aliasing(known ->
         IntStream.range(0, known.size()).filter(i -> i != place).mapToObj(known::get).toList());
   }
 
-  /// Returns the text with other lists of columns behind the relation's aliases.
+  /// Returns the query text with `change` applied to the column alias list of each reference to the
+  /// relation.
   private String aliasing(UnaryOperator<List<String>> change) {
     return print(
         new Spelling() {

@@ -14,11 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The views, materialized ones too, whose queries name a table: which of them a change of one of
-/// its columns concerns.
+/// Determines which views and materialized views are affected by a change to a table's column.
 ///
-/// A view is kept as text, so that is found out by trying: it does not read a column if it means
-/// the same with that column hidden, however it would have got at it.
+/// A view is stored as text, so it is rebound and compared. A view does not read a column, in any
+/// way, if it has the same meaning with that column hidden.
 final class ViewsOf {
   private final Schema schema;
   private final TableDescriptor table;
@@ -40,7 +39,7 @@ final class ViewsOf {
                 : Stream.empty());
   }
 
-  /// Returns those that read a column.
+  /// Returns the views that read a column.
   List<Relation> reading(ColumnDescriptor column) {
     TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
     return all()
@@ -48,9 +47,10 @@ final class ViewsOf {
         .toList();
   }
 
-  /// Returns those that name a table or view and must be spelt anew when a column of it is renamed.
+  /// Returns rewritten versions of the views that need one when a column of a table or view is
+  /// renamed.
   ///
-  /// @throws SqlError 0A000 if no spelling is found in which one means the same
+  /// @throws SqlError 0A000 if no rewrite preserves the meaning of a view
   static List<Relation> respelled(
       Schema schema, Relation before, Relation after, String name, String newName) {
     List<String> names =
@@ -78,7 +78,8 @@ final class ViewsOf {
     return changed;
   }
 
-  /// Tells them that a column goes which none reads: each knows how many of the first it sees.
+  /// Updates the views when a column that none of them reads is dropped. Each view records how many
+  /// of the table's leading columns it sees.
   void dropping(ColumnDescriptor column) {
     all().forEach(view -> schema.transaction().edit().put((Descriptor) narrowed(view, column)));
   }

@@ -4,7 +4,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.function.Function;
 
-/// Tells whether an expression gives another value each time it is asked. Stateless.
+/// Determines whether an expression is volatile, that is, may have a different result at each
+/// evaluation. Stateless.
 final class Volatile {
   private Volatile() {}
 

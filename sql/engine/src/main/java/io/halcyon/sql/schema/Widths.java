@@ -12,16 +12,16 @@ import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's bounds on the columns of relations and indexes (its manual, appendix K), so that
-/// what is created here can be restored there. What is already wider stays, but cannot grow.
-/// Stateless.
+/// Enforces PostgreSQL's limits on the number of columns in relations and indexes (its manual,
+/// appendix K), so that a dump can be restored there. An object that already exceeds a limit stays,
+/// but cannot grow. Stateless.
 final class Widths {
   static final int COLUMNS_MAX = 1_600;
   private static final int INDEX_COLUMNS_MAX = 32;
 
   private Widths() {}
 
-  /// @throws SqlError 54011 if a statement has made something too wide
+  /// @throws SqlError 54011 if the statement has given an object too many columns
   static void requireSince(List<Difference> differences) {
     for (Difference each : differences) {
       if (columns(each.now()) > columns(each.old())) {
@@ -47,7 +47,7 @@ final class Widths {
     }
   }
 
-  /// @throws SqlError 54011 if no table or view can have so many
+  /// @throws SqlError 54011 if `count` exceeds the column limit of tables and views
   static void requireColumns(int count) {
     if (count > COLUMNS_MAX) {
       throw new SqlError(

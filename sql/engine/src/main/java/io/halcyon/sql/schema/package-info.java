@@ -1,5 +1,5 @@
-/// Changes of the schema: what `CREATE`, `ALTER`, `DROP` and the like do to the catalog and to the
-/// rows. Start with {@link io.halcyon.sql.schema.Schema}.
+/// Executes DDL: the effects of `CREATE`, `ALTER`, `DROP` and similar statements on the catalog and
+/// on rows. Start with {@link io.halcyon.sql.schema.Schema}.
 @NullMarked
 package io.halcyon.sql.schema;
 

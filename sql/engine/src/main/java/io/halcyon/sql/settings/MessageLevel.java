@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The values of `client_min_messages`, from the one that lets most through.
+/// The values of `client_min_messages`, from most to least verbose.
 enum MessageLevel {
   DEBUG5,
   DEBUG4,
@@ -31,7 +31,8 @@ enum MessageLevel {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns whether a client that has set this level is sent a message; `INFO` always is.
+  /// Returns whether a client with this level receives a message of the given severity. `INFO` is
+  /// always sent.
   boolean admits(String severity) {
     MessageLevel level = severity.equals("DEBUG") ? DEBUG1 : valueOf(severity);
     return level == INFO || level.compareTo(this) >= 0;

@@ -5,7 +5,7 @@ import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import java.util.List;
 
-/// Properties of transactions as statements and settings name them. Stateless.
+/// Converts between transaction modes and the statements and settings that specify them. Stateless.
 public final class Modes {
   private static final String ISOLATION = "transaction_isolation";
   private static final String READ_ONLY = "transaction_read_only";
@@ -48,14 +48,14 @@ public final class Modes {
     };
   }
 
-  /// Returns whether a setting is a property of the transaction under way.
+  /// Returns whether a setting is a property of the current transaction.
   static boolean isProperty(String name) {
     return name.equalsIgnoreCase(ISOLATION)
         || name.equalsIgnoreCase(READ_ONLY)
         || name.equalsIgnoreCase(DEFERRABLE);
   }
 
-  /// Returns the value of such a setting.
+  /// Returns the value of a transaction property setting.
   static String property(TransactionMode mode, String name) {
     if (name.equalsIgnoreCase(ISOLATION)) {
       return switch (mode.isolation()) {
@@ -68,7 +68,7 @@ public final class Modes {
     return on ? "on" : "off";
   }
 
-  /// Returns a mode with another value of such a setting, which has been checked.
+  /// Returns the mode with one transaction property changed. The value must already be validated.
   static TransactionMode withProperty(TransactionMode base, String name, String value) {
     return new TransactionMode(
         name.equalsIgnoreCase(ISOLATION) ? isolation(value) : base.isolation(),
@@ -77,7 +77,7 @@ public final class Modes {
         base.readAt());
   }
 
-  /// Makes properties those of later transactions.
+  /// Makes the modes the session's defaults for later transactions.
   public static void remember(Settings settings, List<Mode> modes) {
     for (Mode mode : modes) {
       switch (mode) {

@@ -10,9 +10,9 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The settings that every statement needs, read from their texts once.
+/// The settings that every statement needs, parsed once.
 ///
-/// @param mode of a transaction that says nothing of its own
+/// @param mode the default transaction mode
 public record ParsedSettings(
     Acting acting,
     ZoneId zone,
@@ -42,8 +42,8 @@ public record ParsedSettings(
         path.add(meant);
       }
     }
-    // Else they would come first, and any caller could put a table with a trigger in the place of
-    // one.
+    // In a definer's function, the temporary schema is searched last. Otherwise a caller could
+    // shadow a table with a temporary one that has a trigger.
     String temporary = SchemaDescriptor.TEMPORARY.name();
     if (acting.reason() == Acting.Reason.DEFINER && !path.contains(temporary)) {
       path.add(temporary);

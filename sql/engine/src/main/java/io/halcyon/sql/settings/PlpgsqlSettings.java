@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of PL/pgSQL (PostgreSQL manual, 43.11.1 and 43.12.2). Like other settings with a
-/// dot in their name, they take room in a session only once they have been set. Stateless.
+/// dot in their name, they use session memory only once they have been set. Stateless.
 public final class PlpgsqlSettings {
   public static final String VARIABLE_CONFLICT = "plpgsql.variable_conflict";
   public static final String PRINT_STRICT_PARAMS = "plpgsql.print_strict_params";
@@ -36,9 +36,9 @@ public final class PlpgsqlSettings {
     STRICT_MULTI_ASSIGNMENT,
     TOO_MANY_ROWS;
 
-    /// Returns what a finding of this check is.
+    /// Returns the severity with which this check reports a violation.
     ///
-    /// @param settings gives the value of a setting
+    /// @param settings looks up the value of a setting
     public Severity severity(Function<String, @Nullable String> settings) {
       if (isIn(settings.apply(EXTRA_ERRORS))) {
         return Severity.ERROR;
@@ -54,22 +54,22 @@ public final class PlpgsqlSettings {
     }
   }
 
-  /// What a finding is.
+  /// How a violation is reported.
   public enum Severity {
     NONE,
     WARNING,
     ERROR
   }
 
-  /// Returns null for the name of another setting.
+  /// Returns the default value, or null if the name is not a PL/pgSQL setting.
   static @Nullable String defaultOf(String name) {
     return DEFAULTS.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /// Returns a value as it is kept.
+  /// Validates a value and returns its canonical form.
   ///
-  /// @param name in small letters, of one of these settings
-  /// @throws SqlError 22023 if it is invalid
+  /// @param name the lower-case name of a PL/pgSQL setting
+  /// @throws SqlError 22023 if the value is invalid
   static String checked(String name, String text) {
     return switch (name) {
       case VARIABLE_CONFLICT ->

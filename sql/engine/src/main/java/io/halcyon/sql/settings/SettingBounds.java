@@ -5,23 +5,23 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import java.util.Map;
 
-/// Bounds the settings of a session, of which it may make up any, and the savepoints that keep
-/// them. Stateless.
+/// Limits the total size of a session's settings, which may include arbitrary custom ones, and the
+/// number of savepoints that retain them. Stateless.
 final class SettingBounds {
   private static final int CHARS_MAX = 1 << 20;
 
-  /// What counts for a setting beside its name and value.
+  /// The overhead charged for each setting, in addition to its name and value.
   private static final int SETTING_CHARS = 256;
 
-  /// What counts for a savepoint, in all that keep something for it.
+  /// The memory charged for each savepoint, across all components that store state for it.
   static final int SAVEPOINT_BYTES = 512;
 
   private static final long SAVEPOINTS_MAX = ValueLimit.BYTES_MAX / SAVEPOINT_BYTES;
 
   private SettingBounds() {}
 
-  /// @param count how many a transaction has; some drivers never release any
-  /// @throws SqlError 54000 if it may not have one more
+  /// @param count the transaction's current number of savepoints; some drivers never release any
+  /// @throws SqlError 54000 if one more would exceed the limit
   static void requireSavepoint(int count) {
     if (count >= SAVEPOINTS_MAX) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many savepoints in this transaction")
@@ -31,7 +31,7 @@ final class SettingBounds {
     }
   }
 
-  /// @throws SqlError 54000 if settings would be too large with another value
+  /// @throws SqlError 54000 if the new value would make the settings too large
   static void require(Map<String, String> values, String name, String value) {
     String before = values.get(name);
     if (before != null && value.length() <= Math.max(before.length(), SETTING_CHARS)) {

@@ -48,7 +48,7 @@ public record SettingDefinition(
     return Collections.unmodifiableMap(all);
   }
 
-  /// Returns the definition of a name in any case; null if there is none.
+  /// Returns the definition for a case-insensitive name, or null if there is none.
   public static @Nullable SettingDefinition find(String name) {
     return BY_NAME.get(name);
   }

@@ -9,11 +9,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers for a session's settings, and what its savepoints keep of them, in the memory that all
-/// sessions share. What is set is added up as if nothing went; only when that passes the
-/// reservation are they counted. Owned by the session's thread.
+/// Accounts for a session's settings, and the copies that its savepoints retain, in the memory pool
+/// that all sessions share. Each assignment raises an upper bound as if nothing were freed. The
+/// actual size is measured only when that bound exceeds the reservation. Owned by the session's
+/// thread.
 public final class SettingMemory {
-  /// So much is not reserved: few sessions ever have more.
+  /// The allowance that needs no reservation. Few sessions exceed it.
   private static final long FREE_BYTES = 32 << 10;
 
   private static final int PLACE_BYTES = 40;
@@ -24,12 +25,12 @@ public final class SettingMemory {
   private long atMost;
   private long reserved;
 
-  /// @param count returns what they take now
+  /// @param count measures the current size in bytes
   SettingMemory(LongSupplier count) {
     this.count = count;
   }
 
-  /// Returns what some maps of settings take; what they share counts once.
+  /// Returns the size in bytes of several maps of settings. Shared objects count once.
   static long of(Stream<Map<String, String>> maps) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     long bytes = 0;
@@ -47,22 +48,22 @@ public final class SettingMemory {
     return TEXT_BYTES + 2L * text.length();
   }
 
-  /// Returns what so many settings take in a map, without their names and values.
+  /// Returns the size in bytes of `count` map entries, without their names and values.
   static long places(int count) {
     return (long) PLACE_BYTES * count;
   }
 
-  /// Begins to reserve.
+  /// Starts reserving memory from the shared pool.
   ///
-  /// @throws SqlError 53200 if there is no room for those that there are
+  /// @throws SqlError 53200 if the pool cannot hold the current settings
   public void keepIn(PreparedMemory shared) {
     memory = shared;
     recount(0);
   }
 
-  /// Is called before they may take so many bytes more.
+  /// Must be called before the settings grow by up to `bytes`.
   ///
-  /// @throws SqlError 53200 if there is no room for that
+  /// @throws SqlError 53200 if the pool is exhausted
   void grow(long bytes) {
     if (atMost + bytes <= FREE_BYTES + reserved) {
       atMost += bytes;
@@ -71,7 +72,7 @@ public final class SettingMemory {
     }
   }
 
-  /// Gives back what is not needed any more.
+  /// Releases the part of the reservation that is no longer needed.
   void shrink() {
     if (reserved > 0) {
       atMost = count.getAsLong();
@@ -85,7 +86,7 @@ public final class SettingMemory {
     atMost = bytes;
   }
 
-  /// A quarter more, so that counting costs a constant time for each byte that is set.
+  /// Adds a quarter as headroom, so that measuring takes amortized constant time per byte set.
   private static long wanted(long bytes) {
     return Math.max(0, bytes + bytes / 4 - FREE_BYTES);
   }
@@ -97,7 +98,7 @@ public final class SettingMemory {
     }
   }
 
-  /// Gives back all.
+  /// Releases the whole reservation.
   public void close() {
     reserve(0);
     memory = null;

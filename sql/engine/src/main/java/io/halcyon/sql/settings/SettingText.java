@@ -37,7 +37,7 @@ public final class SettingText {
     return String.join(", ", parts);
   }
 
-  /// Returns the time zone that is always so far ahead of UTC.
+  /// Returns the time zone with a fixed offset of this interval east of UTC.
   private static String offset(Expression.TypedLiteral literal) {
     Interval interval =
         (Interval) TextFormats.read(Types.INTERVAL, -1, literal.value(), SessionContext.FOR_TEXTS);

@@ -34,7 +34,8 @@ final class SettingUnits {
 
   private SettingUnits() {}
 
-  /// Returns a quantity in a unit, which may be empty; null if it is malformed or of another kind.
+  /// Converts a quantity to `unit`, which may be empty. Returns null if the text is malformed or
+  /// has an incompatible unit.
   static @Nullable BigDecimal parse(String text, String unit) {
     Matcher quantity = QUANTITY.matcher(text.strip());
     if (!quantity.matches()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// others, one that would change results accepts only its default, and the rest have no effect.
 /// Stateless.
 public final class SettingValues {
-  /// How old the snapshot of a query or read-only transaction may be; 0 for not at all.
+  /// The maximum age of the snapshot of a query or read-only transaction; 0 allows no staleness.
   public static final String MAX_STALENESS = "halcyon.max_staleness";
 
   private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -60,7 +60,7 @@ public final class SettingValues {
   private static final Map<String, String> OVERRIDES =
       Map.of("jit", "off", "timezone_abbreviations", "Default");
 
-  /// Kept in milliseconds.
+  /// Settings whose values are stored in milliseconds.
   private static final Set<String> TIMES =
       Set.of("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
 
@@ -193,7 +193,8 @@ public final class SettingValues {
     return DEFAULT_ONLY.contains(name);
   }
 
-  /// Returns whether setting it deserves a notice. `pg_dump` sets the exceptions.
+  /// Returns whether setting this parameter raises a "no effect" notice. Parameters that `pg_dump`
+  /// sets are exempt.
   public static boolean needsNotice(String name) {
     return isIgnored(name)
         && !name.matches("(?i)xmloption|synchronize_seqscans|escape_string_warning");
@@ -209,7 +210,7 @@ public final class SettingValues {
         && !name.equalsIgnoreCase(Settings.MAX_CONNECTIONS);
   }
 
-  /// Returns the value of a setting that nothing has set; null if there is no such setting.
+  /// Returns a setting's default value, or null if there is no such setting.
   public static @Nullable String defaultOf(String name) {
     SettingDefinition definition = SettingDefinition.find(name);
     if (definition == null) {
@@ -220,19 +221,19 @@ public final class SettingValues {
         : OVERRIDES.getOrDefault(definition.name(), definition.initial());
   }
 
-  /// Returns the text that has the effect of setting two, one after the other. The second wins, but
-  /// a `DateStyle` may name only the format or only the order.
+  /// Returns the value that is equivalent to setting `first` and then `second`. The second wins,
+  /// but a `DateStyle` may name only the format or only the order.
   public static String setTwice(String name, String first, String second) {
     return name.equalsIgnoreCase("datestyle")
         ? dateStyle(second, dateStyle(first, Objects.requireNonNull(defaultOf(name))))
         : second;
   }
 
-  /// Returns a value as it is kept.
+  /// Validates a value and returns its canonical form.
   ///
-  /// @param name in small letters
-  /// @param before what it is now
-  /// @throws SqlError 22023 if it is none of that setting, 0A000 if it cannot be honoured
+  /// @param name in lower case
+  /// @param before the current value
+  /// @throws SqlError 22023 if the value is invalid, 0A000 if it is unsupported
   static String checked(String name, String text, String before) {
     VectorSettings.requireValid(name, text);
     return switch (name) {
@@ -252,7 +253,7 @@ public final class SettingValues {
         yield text;
       }
       case "backslash_quote" -> {
-        // The other two values are the same in all client encodings that there are.
+        // The other two values are equivalent in all supported client encodings.
         String value = byDefinition(name, text, before);
         if (value.equals("off")) {
           throw SqlError.unsupported("switching off " + name);
@@ -350,7 +351,7 @@ public final class SettingValues {
       String plain = word.strip().toUpperCase(Locale.ROOT);
       switch (plain) {
         case "ISO" -> {
-          // The only way in which dates are written.
+          // The only supported output format.
         }
         case "MDY", "US", "NONEURO", "NONEUROPEAN" -> order = "MDY";
         case "DMY", "EURO", "EUROPEAN" -> order = "DMY";
@@ -411,7 +412,7 @@ public final class SettingValues {
     };
   }
 
-  /// Returns a time with an optional unit in milliseconds.
+  /// Parses a duration with an optional unit into milliseconds.
   public static long millis(String name, String text) {
     Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!time.matches()) {
@@ -421,7 +422,7 @@ public final class SettingValues {
     return Math.round(Double.parseDouble(time.group(1)) * UNIT_MILLIS.get(UNITS.indexOf(unit)));
   }
 
-  /// Returns a value as `SHOW` has it: a quantity in the greatest unit that keeps it whole.
+  /// Formats a value for `SHOW`. A quantity uses the largest unit in which it is a whole number.
   public static String shown(String name, String value) {
     SettingDefinition definition = SettingDefinition.find(name);
     return definition == null ? value : SettingUnits.format(value, definition.unit());

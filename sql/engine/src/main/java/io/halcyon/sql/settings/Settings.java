@@ -25,11 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
+/// The settings of one session, as `SET` changes and `SHOW` reports them. Owned by the session's
+/// thread.
 public final class Settings {
   static final String MAX_CONNECTIONS = "max_connections";
 
-  /// What clients are told of when they connect, and whenever it changes.
+  /// The settings that are reported to the client when it connects and whenever they change.
   private static final List<String> REPORTED =
       List.of(
           "server_version",
@@ -47,20 +48,21 @@ public final class Settings {
           "standard_conforming_strings");
 
   private final String user;
-  // While a function runs for another than the session would.
+  // Overrides the session's security context while a function runs as another user.
   private @Nullable Acting pinned;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  // Copied by transactions, so it holds a setting without effect only once that has been set.
+  // The current values. Transactions copy this map, so it contains an ignored setting only once
+  // that has been set.
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // Null between transactions.
   private @Nullable TransactionMode mode;
   private Consumer<TransactionMode> changeMode = _ -> {};
-  // Null until the transaction changes anything, which few do.
+  // The values to restore on rollback. Null until the transaction changes a setting, which few do.
   private @Nullable SortedMap<String, String> beforeTransaction;
   private @Nullable ParsedSettings parsed;
   private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  // A copy of the values, for all savepoints until they change.
+  // A copy of the values, which savepoints share until a value changes.
   private @Nullable Map<String, String> saved;
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
@@ -72,7 +74,8 @@ public final class Settings {
 
   private SystemSettings system = SystemSettings.NONE;
   private SystemSettings.Values applied = SystemSettings.Values.NONE;
-  // What takes precedence over ALTER SYSTEM: settings of the connection, and those SET since.
+  // The settings that override ALTER SYSTEM: connection parameters, and those assigned by SET
+  // since.
   private final Set<String> ofConnection;
   private Set<String> assigned = Set.of();
   private Set<String> assignedBeforeTransaction = Set.of();
@@ -109,7 +112,7 @@ public final class Settings {
     return system;
   }
 
-  /// Takes over what `ALTER SYSTEM` has changed, unless a transaction is under way.
+  /// Applies changes made by `ALTER SYSTEM`, unless a transaction is in progress.
   public void refresh() {
     SystemSettings.Values now = system.current();
     if (mode != null || now.equals(applied)) {
@@ -135,7 +138,7 @@ public final class Settings {
     }
   }
 
-  /// Returns `pg_settings.source`; null if the values tell it.
+  /// Returns `pg_settings.source`, or null if the caller can derive it from the values.
   private @Nullable String source(String name) {
     if (assigned.contains(name)) {
       return "session";
@@ -153,8 +156,8 @@ public final class Settings {
     values.put(MAX_CONNECTIONS, Integer.toString(count));
   }
 
-  /// Shows the locale of the session's database, if it is one of the C library. Called before the
-  /// first statement.
+  /// Sets `lc_collate` and `lc_ctype` to the database's locale, if that is a libc locale. Called
+  /// before the first statement.
   public void locale(@Nullable Collation collation) {
     if (collation != null && collation.provider() == Collation.Provider.LIBC) {
       for (String name : List.of("lc_collate", "lc_ctype")) {
@@ -172,7 +175,7 @@ public final class Settings {
 
   /// Returns a setting's value.
   ///
-  /// @throws SqlError if there is none of that name
+  /// @throws SqlError if no setting has that name
   public String get(String name) {
     String value = find(name);
     if (value == null) {
@@ -186,7 +189,7 @@ public final class Settings {
     return parsed().clientEncoding();
   }
 
-  /// Returns a name with the capitals that the setting has.
+  /// Returns a setting's name in its canonical capitalization.
   public String canonical(String name) {
     return values.keySet().stream().filter(name::equalsIgnoreCase).findAny().orElse(name);
   }
@@ -199,20 +202,20 @@ public final class Settings {
     return value == null ? SettingValues.defaultOf(name) : value;
   }
 
-  /// Returns how the transaction under way is run, or else how the next one would be.
+  /// Returns the mode of the current transaction, or else the default for the next one.
   public TransactionMode mode() {
     return mode == null ? Modes.ofSettings(this) : mode;
   }
 
-  /// Makes the transaction under way one of another kind.
+  /// Changes the mode of the current transaction.
   ///
-  /// @throws SqlError if it is too late for that
+  /// @throws SqlError if the mode can no longer be changed
   public void mode(TransactionMode wanted) {
     changeMode.accept(wanted);
     mode = wanted;
   }
 
-  /// Returns those that every statement needs.
+  /// Returns the parsed form of the settings that every statement needs.
   public ParsedSettings parsed() {
     if (parsed == null) {
       parsed = ParsedSettings.of(this, acting());
@@ -232,7 +235,7 @@ public final class Settings {
         current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
   }
 
-  /// Has a function do its work on somebody's behalf, whatever the role is.
+  /// Runs `work` in the given security context, regardless of the session's role.
   public <R extends @Nullable Object> R as(Acting acting, Supplier<R> work) {
     Acting outer = pinned;
     pinned = new Acting(acting.user(), get(SetRole.AUTHORIZATION), acting.reason(), user);
@@ -245,7 +248,8 @@ public final class Settings {
     }
   }
 
-  /// Returns the values to whoever is about to change them.
+  /// Returns the values for modification, after saving them for rollback and invalidating derived
+  /// state.
   private Map<String, String> changing() {
     if (mode != null && beforeTransaction == null) {
       beforeTransaction = new TreeMap<>(values);
@@ -276,7 +280,7 @@ public final class Settings {
     changing().put(name, value);
   }
 
-  /// Returns all settings with what is known of them.
+  /// Returns all settings with their metadata.
   public List<SessionServices.Setting> list() {
     List<SessionServices.Setting> list = new ArrayList<>();
     all()
@@ -334,7 +338,7 @@ public final class Settings {
     beforeLocal.put(name, before);
   }
 
-  /// Has a function do its work with settings of its own. A `SET` without `LOCAL` in it lasts.
+  /// Runs `work` with a function's own settings. A `SET` without `LOCAL` inside it persists.
   public <R extends @Nullable Object> R with(Map<String, String> own, Supplier<R> work) {
     Map<String, String> outer = new HashMap<>();
     Map<String, String> outerLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -355,8 +359,8 @@ public final class Settings {
     }
   }
 
-  /// Does another's work, which must not choose the search path, say, of what the session does
-  /// next.
+  /// Runs another role's code and then restores all settings, so that it cannot affect the
+  /// session's later work, for example through the search path.
   public <R> R undoneAfter(Supplier<R> work) {
     Map<String, String> outer = Map.copyOf(values);
     Map<String, String> outerLocal = Map.copyOf(beforeLocal);
@@ -375,13 +379,13 @@ public final class Settings {
     beforeLocal.putAll(earlierLocal);
   }
 
-  /// Sets a setting back to what the session began with.
+  /// Resets a setting to the session's initial value.
   public void reset(String name) {
     put(name, initial(name));
     markAssigned(name, false);
   }
 
-  /// Returns what the session began with.
+  /// Returns a setting's initial value in this session.
   public String initial(String name) {
     if (!name.contains(".") && find(name) == null) {
       throw unknown(name);
@@ -389,15 +393,15 @@ public final class Settings {
     return valueIn(initial, name);
   }
 
-  /// As in PostgreSQL the role stays.
+  /// Executes `RESET ALL`. As in PostgreSQL, the role is not reset.
   public void resetAll() {
     assigned = Set.of();
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
     changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
   }
 
-  /// Restores what the session began with, the role included, and undefines the custom settings
-  /// that were set since. No transaction is under way.
+  /// Restores all initial values, including the role, and undefines the custom settings that were
+  /// set since. No transaction may be in progress.
   public void restoreInitial() {
     if (modified) {
       changing().clear();
@@ -409,9 +413,10 @@ public final class Settings {
     }
   }
 
-  /// A transaction begins.
+  /// Called when a transaction begins.
   ///
-  /// @param change is asked before its mode is changed, and may refuse by an {@link SqlError}
+  /// @param change called before the transaction's mode changes; may reject the change by throwing
+  ///     an {@link SqlError}
   public void begin(TransactionMode first, Consumer<TransactionMode> change) {
     mode = first;
     assignedBeforeTransaction = assigned;
@@ -420,9 +425,9 @@ public final class Settings {
     beforeLocal.clear();
   }
 
-  /// Makes room for a savepoint.
+  /// Reserves memory for a savepoint.
   ///
-  /// @throws SqlError 54000 or 53200 if there is none
+  /// @throws SqlError 54000 if there are too many savepoints; 53200 if memory is exhausted
   public void requireSavepoint() {
     SettingBounds.requireSavepoint(savepoints.count());
     int copied = beforeLocal.size() + (saved == null ? values.size() : 0);
@@ -452,7 +457,7 @@ public final class Settings {
     savepoints.add(name, new Savepoint(saved, Map.copyOf(beforeLocal), mode(), assigned));
   }
 
-  /// Undoes what was set since a savepoint that there is.
+  /// Undoes the changes since a savepoint, which must exist.
   public void rollbackTo(String name) {
     Savepoint then = savepoints.backTo(name);
     restore(then.values(), then.beforeLocal());
@@ -460,13 +465,14 @@ public final class Settings {
     assigned = then.assigned();
   }
 
-  /// Forgets a savepoint that there is, and all later ones. `READ ONLY` since then ends with it.
+  /// Releases a savepoint, which must exist, and all later ones. A `READ ONLY` set since then is
+  /// reverted.
   public void release(String name) {
     mode = savepoints.backTo(name).mode();
     savepoints.release(name);
   }
 
-  /// A transaction ends.
+  /// Called when a transaction commits or rolls back.
   public void end(boolean committed) {
     if (!committed && beforeTransaction != null) {
       // As in PostgreSQL, a custom setting stays defined once it has been set.
@@ -488,8 +494,9 @@ public final class Settings {
     memory.shrink();
   }
 
-  /// Tells a client those of the settings that it wants to know of which have other values than it
-  /// was told, however that has come about. To be called before it is told that it may go on.
+  /// Sends the client each reported setting whose value differs from the last one sent, for any
+  /// reason. Must be called before the client is notified that the session is ready for the next
+  /// query.
   public void tell(Client client) {
     if (!allTold) {
       allTold = true;
@@ -502,12 +509,12 @@ public final class Settings {
     }
   }
 
-  /// Sends a warning, if the client wants those.
+  /// Sends a warning, subject to `client_min_messages`.
   public void warn(Client client, String sqlState, String message) {
     notice(client, "WARNING", new SqlError(sqlState, message));
   }
 
-  /// Sends a message that is no error, if the client wants those of its severity.
+  /// Sends a non-error message, subject to `client_min_messages`.
   public void notice(Client client, String severity, SqlError notice) {
     if (SettingValues.messageLevel(get("client_min_messages")).admits(severity)) {
       client.notice(severity, notice);

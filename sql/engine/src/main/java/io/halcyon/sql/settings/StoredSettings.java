@@ -15,10 +15,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Settings that are kept with a role, a database or a function. They are checked when they are
-/// stored: one that is wrong would keep everybody out. Stateless.
+/// Settings that are stored with a role, a database or a function. They are validated when they are
+/// stored, because an invalid one could lock all users out. Stateless.
 public final class StoredSettings {
-  /// Every router holds the whole catalog, and any user may store settings of his own.
+  /// Limits one object's settings: every router holds the whole catalog, and any user may store
+  /// settings.
   private static final int CHARS_MAX = 16_384;
 
   private static final Set<String> OF_ONE_SESSION = Set.of("role", "session_authorization");
@@ -26,7 +27,7 @@ public final class StoredSettings {
   /// The cluster version from which every router knows all of PostgreSQL's settings.
   private static final int ALL_SETTINGS = 14;
 
-  /// Settings that earlier releases know, and stored with any value.
+  /// Settings that earlier releases accepted and stored without validation.
   private static final Pattern ONCE_UNCHECKED =
       Pattern.compile(
           "(?i)constraint_exclusion|(cpu_\\w+|random_page|seq_page)_cost|effective_cache_size|jit"
@@ -52,7 +53,8 @@ public final class StoredSettings {
     }
   }
 
-  /// Returns whether a router of an earlier release would refuse to start a session with it.
+  /// Returns whether a router of an earlier release would refuse to start a session with this
+  /// value.
   private static boolean isNew(String name, String value) {
     if (name.equalsIgnoreCase(BytesText.SETTING)) {
       return !value.equalsIgnoreCase("hex");
@@ -65,10 +67,11 @@ public final class StoredSettings {
     return !known && !name.contains(".");
   }
 
-  /// Returns settings as a `SET` or `RESET` leaves them.
+  /// Returns the settings after a `SET` or `RESET`.
   ///
   /// @param level the cluster version
-  /// @throws SqlError if there is no such setting, it takes no such value, or not from this user
+  /// @throws SqlError if the setting does not exist, the value is invalid, or the user may not set
+  ///     it
   public static Map<String, String> changed(
       Map<String, String> before, SessionStatement change, SessionContext session, int level) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -105,7 +108,7 @@ public final class StoredSettings {
     PlpgsqlSettings.requireRight(name, value, session.services()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
-    // A dump would write an empty list, which is no statement.
+    // A dump would write an empty list, which is a syntax error.
     boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");
     all.put(checked.canonical(name), noPath ? "\"\"" : value);
     if (all.entrySet().stream()

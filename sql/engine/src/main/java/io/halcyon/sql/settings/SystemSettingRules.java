@@ -6,18 +6,20 @@ import io.halcyon.sql.privilege.ReplicationRole;
 import java.util.Objects;
 import java.util.Set;
 
-/// Which settings `ALTER SYSTEM` changes, and to which values. Names are in lower case. Stateless.
+/// Defines the settings that `ALTER SYSTEM` may change, and validates their values. Names are in
+/// lower case. Stateless.
 public final class SystemSettingRules {
   /// The slow-statement threshold, in milliseconds.
   public static final String SLOW_STATEMENT = "log_min_duration_statement";
 
-  /// A default for these would change who sessions are, or silently break clients and constraints.
+  /// A cluster-wide default for these would change the identity of sessions, or silently break
+  /// clients and constraints.
   private static final Set<String> OF_ONE_SESSION =
       Set.of("role", "session_authorization", "client_encoding", ReplicationRole.SETTING);
 
   private SystemSettingRules() {}
 
-  /// Returns whether a setting is one of routers rather than of sessions.
+  /// Returns whether a setting applies to routers rather than to sessions.
   public static boolean isOfRouter(String name) {
     return name.equalsIgnoreCase(SLOW_STATEMENT);
   }
@@ -29,9 +31,9 @@ public final class SystemSettingRules {
         && !OF_ONE_SESSION.contains(name);
   }
 
-  /// Returns a value as it is stored.
+  /// Validates a value and returns its stored form.
   ///
-  /// @throws SqlError 22023 if it is invalid; else as {@link #requireAlterable}
+  /// @throws SqlError 22023 if it is invalid; otherwise as {@link #requireAlterable}
   public static String checked(String name, String text) {
     requireAlterable(name);
     return SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class ZoneSetting {
   private static final Pattern HOURS = Pattern.compile("[+-]?\\d{1,2}(\\.\\d+)?");
 
-  /// Zones of their own for PostgreSQL, abbreviations only for Java.
+  /// Names that are time zones in PostgreSQL but only abbreviations in Java.
   private static final Set<String> FIXED = Set.of("EST", "MST", "HST");
 
   private ZoneSetting() {}
 
-  /// Returns the text by which a zone is shown; null if it is none.
+  /// Returns the canonical text of a time zone, or null if the text is not one.
   static @Nullable String canonical(String text) {
     if (HOURS.matcher(text).matches()) {
       String east = east((int) Math.round(Double.parseDouble(text) * 3600));
@@ -42,7 +42,7 @@ final class ZoneSetting {
     return named == null ? TimeZones.find(canonical) : named;
   }
 
-  /// Returns the text of the zone that is always so far ahead of UTC.
+  /// Returns the text of the zone with a fixed offset of `seconds` east of UTC.
   static String east(int seconds) {
     int whole = Math.abs(seconds);
     String distance =

@@ -9,8 +9,8 @@ import io.halcyon.sql.text.scalar.Calendar;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_stat_activity`: the sessions at all routers. It has PostgreSQL's columns, with text for its
-/// addresses and transaction ids, and `router` behind them. Stateless.
+/// Produces `pg_stat_activity`, which lists the sessions of all routers. It has PostgreSQL's
+/// columns, with addresses and transaction ids as text, and a final `router` column. Stateless.
 final class ActivityRows {
   private ActivityRows() {}
 
@@ -46,7 +46,8 @@ final class ActivityRows {
         details(report, rows);
       }
     }
-    // An error would make the view useless just when it is needed; silence would be a lie.
+    // An unresponsive router gets a placeholder row. An error would make the view useless when it
+    // is most needed, and an omission would mislead.
     for (String server : listing.silent()) {
       var _ = rows.next().set("backend_type", "no answer").set("router", server);
     }

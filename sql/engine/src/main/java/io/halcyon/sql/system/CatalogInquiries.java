@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers each {@link CatalogInquiry}. Serves one call.
+/// Evaluates a {@link CatalogInquiry}. An instance serves one call.
 public record CatalogInquiries(CatalogView reader, SessionContext session) {
-  /// For each property of access methods, those that have it.
+  /// For each access method property, a pattern of the methods that have it.
   private static final Map<String, String> METHOD_PROPERTIES =
       Map.of(
           "can_order",
@@ -33,7 +33,7 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
           "can_include",
           "btree|gist");
 
-  /// For each property of indexes, the access methods that give it.
+  /// For each index property, a pattern of the access methods that provide it.
   private static final Map<String, String> INDEX_PROPERTIES =
       Map.of(
           "clusterable",
@@ -45,7 +45,7 @@ public record CatalogInquiries(CatalogView reader, SessionContext session) {
           "backward_scan",
           "btree");
 
-  /// @param arguments none is NULL: the functions are strict
+  /// @param arguments never NULL, because the functions are strict
   public @Nullable Object answer(CatalogInquiry inquiry, List<Object> arguments) {
     long oid = !arguments.isEmpty() && arguments.getFirst() instanceof Long first ? first : 0;
     return switch (inquiry) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of `pg_catalog` about databases. Stateless.
+/// Produces the `pg_catalog` tables about databases. Stateless.
 final class DatabaseRows {
   private static final int UTF8 = 6;
 
@@ -58,7 +58,7 @@ final class DatabaseRows {
     }
   }
 
-  /// Returns settings as `name=value` each; null if there are none.
+  /// Returns settings as an array of `name=value`, or null if there are none.
   static @Nullable SqlArray config(Map<String, ?> values) {
     List<String> items =
         values.entrySet().stream()

@@ -5,8 +5,8 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 
-/// A type as `information_schema` has it for parameters, results and attributes, where a domain
-/// stands for itself.
+/// A type as `information_schema` shows it for parameters, results and attributes, where a domain
+/// is not replaced by its base type.
 record DeclaredType(String dataType, String schema, String name) {
   static DeclaredType of(SqlType type, CatalogSnapshot catalog) {
     Domain domain = type.domain();
@@ -22,7 +22,7 @@ record DeclaredType(String dataType, String schema, String name) {
     return new DeclaredType(dataType, schema, type.name());
   }
 
-  /// @param prefix of the names of the three columns that name the type
+  /// @param prefix the name prefix of the three `udt_` columns
   void set(SystemRows rows, String prefix, SessionContext session) {
     var _ =
         rows.set("data_type", dataType)

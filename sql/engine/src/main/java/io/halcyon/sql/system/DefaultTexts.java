@@ -18,21 +18,21 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Defaults as PostgreSQL shows them. ORMs take those of constants apart, and give their values to
-/// new objects: `FALSE` for `false` makes that NULL. Stateless.
+/// Formats default expressions as PostgreSQL does. ORMs parse constant defaults to initialize new
+/// objects, so the exact text matters: `FALSE` instead of `false` yields NULL. Stateless.
 final class DefaultTexts {
   private DefaultTexts() {}
 
-  /// Returns that of a column, sequences by their names; null if it has none.
+  /// Returns a column's default with sequences shown by name, or null if it has none.
   ///
-  /// @param path names of schemas whose objects need no schema before their names
+  /// @param path the search path; objects in these schemas are not qualified
   static @Nullable String of(
       TableDescriptor table, ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
     return of(
         column.defaultText(), column.sqlType(), ExpressionTexts.Over.table(table), path, catalog);
   }
 
-  /// Returns a default of a type likewise.
+  /// Formats a stored default of the given type that references no columns.
   static @Nullable String of(
       @Nullable String stored, SqlType type, List<String> path, CatalogSnapshot catalog) {
     return of(stored, type, ExpressionTexts.Over.NOTHING, path, catalog);
@@ -68,7 +68,7 @@ final class DefaultTexts {
           Expression.BitLiteral _,
           Expression.TypedLiteral _ ->
           ExpressionTexts.shown(stored, over, path, catalog);
-      // Behind DEFAULT not every operator may stand bare, and dumps put it there.
+      // Dumps print this after DEFAULT, where some operators need parentheses.
       default -> "(" + ExpressionTexts.shown(stored, over, path, catalog) + ")";
     };
   }
@@ -77,7 +77,7 @@ final class DefaultTexts {
     return name.modifiers().isEmpty() && name.intervalFields() == null;
   }
 
-  /// The catalog keeps the types of `public` without their schema.
+  /// The catalog stores the names of types in `public` unqualified.
   private static SqlType named(TypeName name, CatalogSnapshot catalog) {
     return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of())).bind(name).type();
   }
@@ -85,13 +85,14 @@ final class DefaultTexts {
   /// Returns a constant as `pg_get_expr` shows it.
   private static String literal(
       String written, SqlType type, List<String> path, CatalogSnapshot catalog) {
-    // Those of other types would need a session, or lose what only their column's modifier means.
+    // Normalizing other types would need a session, or lose meaning that depends on the column's
+    // type modifier.
     SqlType single = type.isArray() ? Types.elementOf(type) : type;
     boolean rewritten =
         ("BNDSIR".indexOf(single.category()) >= 0 && !Types.namesObjects(single))
             || List.of(Types.JSONB, Types.JSON, Types.UUID, Types.BYTEA).contains(single);
     SessionContext session = SessionContext.FOR_TEXTS;
-    // Labels are respelled as texts, which needs no version of their type.
+    // Enum arrays are normalized as text arrays, which needs no particular version of the enum.
     SqlType as =
         type.isArray() && single.kind() == SqlType.Kind.ENUM
             ? Objects.requireNonNull(Types.arrayOf(Types.TEXT))

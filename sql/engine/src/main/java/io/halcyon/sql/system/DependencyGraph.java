@@ -49,13 +49,13 @@ final class DependencyGraph {
   static final String INTERNAL = "i";
   static final String MEMBER = "e";
 
-  /// Objects below it are part of the system, and nothing is recorded as depending on them.
+  /// Objects with lower OIDs are pinned system objects. Dependencies on them are not recorded.
   private static final int UNPINNED_FROM = 12_000;
 
   private static final Map<CatalogSnapshot, List<Edge>> KNOWN =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /// @param type as `pg_depend.deptype` has it
+  /// @param type the value of `pg_depend.deptype`
   record Edge(ObjectAddress dependent, ObjectAddress referenced, String type) {}
 
   private final CatalogSnapshot catalog;
@@ -134,7 +134,7 @@ final class DependencyGraph {
       }
       case FunctionDescriptor function -> function(function);
       default -> {
-        // It refers to nothing more.
+        // Other objects have no further dependencies.
       }
     }
   }
@@ -205,8 +205,8 @@ final class DependencyGraph {
     add(rule, own, INTERNAL);
     References.ofQuery(relation, catalog).forEach(each -> needs(rule, each));
     for (int used : relation.uses()) {
-      // A query that groups by a primary key may name the other columns. Whether it does is not
-      // kept.
+      // A query that groups by a primary key may select the table's other columns. The catalog does
+      // not record whether it does, so the dependency is assumed.
       if (query.contains(" GROUP BY ")
           && catalog.find(used) instanceof TableDescriptor table
           && table.hasPrimaryKey()) {

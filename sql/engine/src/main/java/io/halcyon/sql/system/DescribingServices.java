@@ -7,8 +7,8 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.settings.SettingValues;
 import org.jspecify.annotations.Nullable;
 
-/// Services that spell objects from the catalog that they have {@linkplain #seen seen}, and the
-/// values of settings, for the functions that cannot depend on this package.
+/// Session services that format setting values and the objects of the session's {@linkplain #seen
+/// catalog view}. They serve SQL functions whose code cannot depend on this package.
 public interface DescribingServices extends SessionServices {
   @Override
   default @Nullable RoutineText routineText(long oid) {

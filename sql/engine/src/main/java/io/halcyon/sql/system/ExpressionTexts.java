@@ -20,23 +20,24 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Expressions of the catalog as they are shown: so that they mean the same to who reads them along
-/// his search path, also in another database. Stateless.
+/// Formats stored expressions for display, so that they keep their meaning under the reader's
+/// search path, even in another database. Stateless.
 final class ExpressionTexts {
-  /// A literal, in which nothing is meant, or a sequence as the catalog or the printer names it.
+  /// Matches a string literal or quoted identifier, which is skipped, or a sequence reference in
+  /// stored or printed form.
   private static final Pattern SEQUENCE =
       Pattern.compile(
           "'[^']*'|\"[^\"]*\"|\\b(1?\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private ExpressionTexts() {}
 
-  /// What the names of an expression mean.
+  /// The scope in which an expression's names are resolved.
   interface Over {
     Over NOTHING = names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null);
 
     RowExpressions binder(CatalogView names);
 
-    /// The columns of a table, and whatever a policy's subqueries read.
+    /// Returns the scope of a table's columns, which also allows a policy's subqueries.
     static Over table(Relation table) {
       return names ->
           RowExpressions.ofPolicy(
@@ -57,7 +58,7 @@ final class ExpressionTexts {
     }
   }
 
-  /// @param stored as the catalog keeps it: sequences by OID, types of `public` without schema
+  /// @param stored the stored text, with sequences as OIDs and types in `public` unqualified
   static String shown(String stored, Over over, List<String> path, CatalogSnapshot catalog) {
     return SEQUENCE
         .matcher(

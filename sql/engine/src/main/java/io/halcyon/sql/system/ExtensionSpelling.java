@@ -28,17 +28,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Names the types, functions and operators of extensions with their schemas, where a reader's
-/// search path lacks these. Serves one text.
+/// Schema-qualifies the types, functions and operators of extensions that are not on the reader's
+/// search path. An instance serves one text.
 ///
-/// PostgreSQL needs that: without its schema, `=` of `citext` would silently be that of `text`.
-/// Where the syntax has no place for a schema, the text is put another way.
+/// PostgreSQL needs this: unqualified, the `=` of `citext` would silently resolve to that of
+/// `text`. Syntax that cannot carry a schema is rewritten to an equivalent form.
 final class ExtensionSpelling implements Spelling {
   private final CatalogSnapshot catalog;
   private final InstalledExtensions installed;
   private final List<String> path;
   private final Resolutions meant;
-  // What was put in here is printed by the same printer, and must not be replaced again.
+  // Nodes that this class generated. The same printer visits them, and they must not be replaced
+  // again.
   private final Set<Expression> settled = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private ExtensionSpelling(CatalogSnapshot catalog, List<String> path, Resolutions meant) {
@@ -53,7 +54,7 @@ final class ExtensionSpelling implements Spelling {
     return installed.all().keySet().stream().allMatch(each -> installed.isOn(each, path));
   }
 
-  /// Returns the query of a view, which has its names as the reader finds them.
+  /// Qualifies a view's query, whose names must already resolve under the reader's search path.
   static String ofQuery(String text, CatalogView reader, SessionContext session) {
     if (allAreOn(reader.searchPath(), reader.snapshot())) {
       return text;
@@ -64,7 +65,7 @@ final class ExtensionSpelling implements Spelling {
         query, new ExtensionSpelling(reader.snapshot(), reader.searchPath(), meant));
   }
 
-  /// Returns an expression of the catalog.
+  /// Qualifies a stored expression.
   static String ofExpression(
       String text, ExpressionTexts.Over over, List<String> path, CatalogSnapshot catalog) {
     if (allAreOn(path, catalog)) {
@@ -98,7 +99,8 @@ final class ExtensionSpelling implements Spelling {
     if (Lists.any(catalog.routines().all(), own -> own.name().equals(name.last()))) {
       return name;
     }
-    // PostgreSQL has this one without pgcrypto, and a type's name may be called as a cast.
+    // PostgreSQL has `gen_random_uuid` without pgcrypto. Any other name may be a function-style
+    // cast.
     return name.last().equals("gen_random_uuid")
         ? new QualifiedName(name.at(), List.of(name.last()))
         : type(name);
@@ -131,7 +133,7 @@ final class ExtensionSpelling implements Spelling {
     return made;
   }
 
-  /// Says one predicate again with the operators of a schema.
+  /// Rewrites one predicate to use schema-qualified operators.
   private final class Rewriting {
     private final String schema;
     private final Position at;
@@ -141,7 +143,7 @@ final class ExtensionSpelling implements Spelling {
       this.at = at;
     }
 
-    /// Returns null for what has no operator.
+    /// Returns the rewritten expression, or null if it has no operator.
     @Nullable Expression of(Expression expression) {
       return switch (expression) {
         case Expression.Binary(_, var written, var left, var right) ->
@@ -239,7 +241,7 @@ final class ExtensionSpelling implements Spelling {
               compared(between.operand(), outside ? ">" : "<=", high)));
     }
 
-    /// Returns a text that is the same for equal values.
+    /// Returns a text expression that is identical for equal values.
     private Expression asText(Expression value) {
       if (value instanceof Expression.Row(var start, var fields, boolean explicit)) {
         return new Expression.Row(start, Lists.map(fields, this::asText), explicit);

@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A user's function as SQL that means the same along a reader's search path. Immutable.
+/// Deparses a user-defined function into SQL that keeps its meaning under the reader's search path.
+/// Immutable.
 public record FunctionText(FunctionDescriptor function, CatalogView reader) implements RoutineText {
-  /// Returns the text of the one of an OID; null if no user has made one.
+  /// Returns the deparser for an OID, or null if no user-defined function has that OID.
   public static @Nullable FunctionText of(long oid, @Nullable CatalogView reader) {
     return reader != null
             && reader.snapshot().find((int) oid) instanceof FunctionDescriptor function
@@ -111,7 +112,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) impl
     StringBuilder lines = new StringBuilder();
     new TreeMap<>(function.settings())
         .forEach((name, value) -> {
-          // A path is a list of names, each in quotes if it needs them.
+          // A search path is a list of identifiers, each quoted if necessary.
           String text =
               name.equals("search_path")
                   ? value.replaceAll("(^|, )\"\"(?=,|$)", "$1''")

@@ -23,14 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/// `halcyon_index_advice`: unused and missing indexes, by the rules in
-/// docs/operate/troubleshooting.md. A superuser sees all databases, others their own tables in the
-/// current one. Partitions are judged together with their table. Serves one database of one scan.
+/// Produces `halcyon_index_advice`: unused and missing indexes, by the rules in
+/// docs/operate/troubleshooting.md. A superuser sees all databases; other users see their own
+/// tables in the current one. Partitions are evaluated together with their parent. An instance
+/// serves one database in one scan.
 record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows rows) {
-  /// After counts were lost, an index must go unscanned for so long to be called unused.
+  /// After counters were lost, an index must have no scans for this long to be reported as unused.
   private static final Duration OBSERVED_MIN = Duration.ofDays(1);
 
-  /// One ad hoc query is no reason for an index.
+  /// A single ad hoc query does not justify an index.
   private static final int SELECTIVE_SCANS_MIN = 3;
 
   private record Candidate(int table, List<String> columns) {}
@@ -77,7 +78,8 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
     }
   }
 
-  /// A table that nobody uses says nothing about its indexes.
+  /// Returns whether a table is in use. The counters of an idle table are no evidence about its
+  /// indexes.
   private boolean isActive(TableDescriptor table) {
     return Lists.any(
         catalog.partitions().leaves(table),
@@ -86,7 +88,7 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
                 || Lists.any(leaf.indexes(), index -> counters(index.id()).get(Counter.SCANS) > 0));
   }
 
-  /// Returns whether an index serves only queries, and can be dropped by itself.
+  /// Returns whether an index serves only queries and can be dropped independently.
   private boolean isOptional(TableDescriptor table, IndexDescriptor index) {
     if (index.primary() || index.unique() || index.excludes() || !index.isPublic()) {
       return false;

@@ -19,7 +19,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeLimits;
 import java.util.List;
 
-/// Columns, domains and composite types in `information_schema`. Stateless.
+/// Produces the `information_schema` views of columns, domains and composite types. Stateless.
 final class InformationColumns {
 
   private final CatalogSnapshot catalog;
@@ -181,7 +181,7 @@ final class InformationColumns {
             .set("udt_name", arrayOfDomain == null ? type.name() : arrayOfDomain.name());
   }
 
-  /// What there is room for in a type.
+  /// Sets the length, precision and scale columns of a type.
   private void bounds(SqlType type, int modifier) {
     TypeLimits limits = new TypeLimits(type.oid(), modifier);
     var _ =

@@ -16,7 +16,7 @@ import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Constraints in `information_schema`. Stateless.
+/// Produces the `information_schema` views of constraints. Stateless.
 final class InformationConstraints {
   private final CatalogSnapshot catalog;
   private final SessionContext session;
@@ -30,7 +30,7 @@ final class InformationConstraints {
     this.user = Authority.of(catalog, session);
   }
 
-  /// What is said of the constraints of one table.
+  /// Adds a view's rows for the constraints of one table.
   private interface OfTable {
     void fill(InformationConstraints all, TableDescriptor table);
   }
@@ -121,7 +121,7 @@ final class InformationConstraints {
             .set("initially_deferred", constraint.initiallyDeferred() ? "YES" : "NO");
   }
 
-  /// Returns the name that PostgreSQL's view gives what has none.
+  /// Returns the name that PostgreSQL's view synthesizes for a `NOT NULL` constraint.
   private static String notNull(TableDescriptor table, ColumnDescriptor column) {
     return "%d_%d_%d_not_null".formatted(table.schema(), table.id(), column.id());
   }

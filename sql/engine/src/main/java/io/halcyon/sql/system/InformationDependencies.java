@@ -13,10 +13,10 @@ import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The views of `information_schema` that say what uses an object, which they show to its owner.
-/// Serves one scan.
+/// Produces the `information_schema` views that list an object's dependents. Only the object's
+/// owner sees these rows. An instance serves one scan.
 record InformationDependencies(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-  /// Adds the row for a dependency, if it has one.
+  /// Adds the row for a dependency, if the view shows it.
   private interface Usage {
     void add(InformationDependencies view, ObjectAddress dependent, ObjectAddress used);
   }
@@ -74,20 +74,20 @@ record InformationDependencies(CatalogSnapshot catalog, SessionContext session, 
     return RELATION.at(entry(part).parent());
   }
 
-  /// Begins a row with the names of two objects, under the prefixes of their columns.
+  /// Begins a row with the names of two objects, each under its column prefix.
   private SystemRows pair(String first, ObjectAddress one, String second, ObjectAddress other) {
     var _ = rows.next();
     var _ = name(first, one);
     return name(second, other);
   }
 
-  /// Routines go by their specific names.
+  /// Sets an object's name columns. Routines use their specific names.
   private SystemRows name(String prefix, ObjectAddress object) {
     String suffix = object.kind() == FUNCTION ? "_" + object.id() : "";
     return rows.qualified(prefix, session, entry(object).schema(), entry(object).name() + suffix);
   }
 
-  /// The standard knows no materialized views.
+  /// The SQL standard has no materialized views.
   private boolean isStandard(ObjectAddress relation) {
     return List.of("table", "view").contains(entry(relation).noun());
   }

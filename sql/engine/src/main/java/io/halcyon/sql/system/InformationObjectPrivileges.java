@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Privileges on routines, sequences, types and collations in `information_schema`, as far as the
-/// user's roles have granted or received them. Serves one scan.
+/// Produces the `information_schema` views of privileges on routines, sequences, types and
+/// collations. They show grants from or to the user's roles. An instance serves one scan.
 ///
-/// @param withPublic whether grants to `PUBLIC` are listed whoever has made them
+/// @param withPublic whether grants to `PUBLIC` are listed regardless of the grantor
 record InformationObjectPrivileges(
     CatalogSnapshot catalog,
     SessionContext session,
@@ -120,7 +120,7 @@ record InformationObjectPrivileges(
 
   /// Adds a row for each grant of `USAGE` or `EXECUTE`.
   ///
-  /// @param kind of the object, as {@link AclText#ofNew} has it
+  /// @param kind the object's kind, as for {@link AclText#ofNew}
   /// @param acl null for the default
   /// @param naming sets the columns that name the object
   private void grants(String kind, long ownerId, @Nullable Object acl, Runnable naming) {

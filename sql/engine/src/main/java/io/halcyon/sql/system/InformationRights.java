@@ -15,8 +15,8 @@ import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 import java.util.Objects;
 
-/// Roles and privileges on tables and columns in `information_schema`, as far as they concern the
-/// user's own roles. Stateless.
+/// Produces the `information_schema` views of roles and of table and column privileges, limited to
+/// the user's own roles. Stateless.
 final class InformationRights {
 
   private InformationRights() {}
@@ -53,7 +53,7 @@ final class InformationRights {
     }
   }
 
-  /// @param withPublic whether it shows what other roles have granted to `PUBLIC`
+  /// @param withPublic whether the view includes other roles' grants to `PUBLIC`
   private record PrivilegeView(boolean ofColumns, boolean withPublic) {
     SystemTable named(String name) {
       return SystemTable.of("information_schema." + name, this::fill);

@@ -13,7 +13,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 
-/// Schemas, tables, views and sequences in `information_schema`. Stateless.
+/// Produces the `information_schema` views of schemas, tables, views and sequences. Stateless.
 final class InformationSchema {
   private InformationSchema() {}
 
@@ -54,7 +54,7 @@ final class InformationSchema {
     }
     for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       switch (descriptor) {
-        // The standard knows no materialized views.
+        // The SQL standard has no materialized views.
         case TableDescriptor table when table.materialized() == null -> {
           relation(rows, session, catalog.schemaName(table.schema()), table.name(), false);
           if (table.temporary()) {

@@ -12,7 +12,7 @@ import java.util.List;
 /// objects themselves. Stateless.
 final class InformationTypeUsage {
   /// @param object the prefix of the columns that name the object
-  /// @param type the prefix of those that name its type
+  /// @param type the prefix of the columns that name its type
   private record Source(String view, String kind, String object, String type) {}
 
   private static final List<Source> SOURCES =

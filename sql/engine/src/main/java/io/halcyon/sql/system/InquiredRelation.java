@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Anything that `pg_class` lists, as a function that inquires about it sees it.
+/// An entry of `pg_class`, as the argument of a system information function.
 ///
-/// @param owned the id of the object whose owner it has
+/// @param owned the id of the object that determines its owner
 public record InquiredRelation(long oid, String name, Kind kind, int owned) {
-  /// By their `attnum`, from -1 down.
+  /// The system columns in `attnum` order, from -1 downwards.
   private static final List<String> SYSTEM_COLUMNS =
       List.of("ctid", "xmin", "cmin", "xmax", "cmax", "tableoid");
 
@@ -33,11 +33,11 @@ public record InquiredRelation(long oid, String name, Kind kind, int owned) {
     VIEW,
     SEQUENCE,
     SYSTEM,
-    /// An index or a composite type, on which nothing is granted.
+    /// An index or a composite type, which has no privileges of its own.
     OTHER
   }
 
-  /// Returns null if there is none.
+  /// Returns the relation with an OID, or null if there is none.
   public static @Nullable InquiredRelation find(long oid, CatalogSnapshot catalog) {
     if (catalog.find((int) oid) instanceof Relation stored) {
       Kind kind =
@@ -61,9 +61,10 @@ public record InquiredRelation(long oid, String name, Kind kind, int owned) {
     return type == null ? null : new InquiredRelation(oid, type.name(), Kind.OTHER, type.id());
   }
 
-  /// Returns the OID that an argument is, or names.
+  /// Resolves an argument, which is an OID or a relation name, to an OID.
   ///
-  /// @throws SqlError 3F000 or 42P01 if a name means nothing; 42501 for want of `USAGE`
+  /// @throws SqlError 3F000 or 42P01 if the name does not resolve; 42501 if the user lacks `USAGE`
+  ///     on the schema
   static long oid(Object argument, SessionContext session) {
     if (argument instanceof Long oid) {
       return oid;
@@ -102,7 +103,7 @@ public record InquiredRelation(long oid, String name, Kind kind, int owned) {
     return new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence".formatted(name));
   }
 
-  /// Returns the names of its columns by their `attnum`, with the system columns.
+  /// Returns the column names by `attnum`, including the system columns.
   Map<Integer, String> columns(CatalogSnapshot catalog) {
     Map<Integer, String> columns = new HashMap<>();
     switch (kind) {
@@ -123,7 +124,7 @@ public record InquiredRelation(long oid, String name, Kind kind, int owned) {
     return columns;
   }
 
-  /// Returns whether a role that is no superuser has a privilege on a column, or on the whole.
+  /// Returns whether a non-superuser role has a privilege on a column or on the whole relation.
   boolean allows(Authority role, Privilege privilege, boolean grantable, int column) {
     return switch (kind) {
       case SYSTEM ->

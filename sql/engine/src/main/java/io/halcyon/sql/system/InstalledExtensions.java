@@ -36,16 +36,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The extensions that a database has asked for or uses, each with its schema: what PostgreSQL
-/// needs before a dump can be restored. Immutable.
+/// The extensions that a database has created or uses, each with its schema. PostgreSQL needs them
+/// before it can restore a dump. Immutable.
 ///
-/// One that is used without `CREATE EXTENSION` is in the schema by which a text names its objects,
-/// or else in `public`.
+/// An extension that is used without `CREATE EXTENSION` is placed in the schema with which stored
+/// SQL qualifies its objects, or else in `public`.
 public final class InstalledExtensions {
   private static final String SYSTEM = "pg_catalog";
 
-  /// A string or a comment, in which nothing is meant, or a name with what qualifies and follows
-  /// it.
+  /// Matches a string literal or comment, which is skipped, or a name with an optional qualifier
+  /// and opening parenthesis.
   private static final Pattern NAME =
       Pattern.compile("'[^']*+'|--[^\\n]*+|(?:\"?([\\w$]++)\"?\\.)?\"?([\\w$]++)\"?(\\s*+\\()?");
 
@@ -67,7 +67,8 @@ public final class InstalledExtensions {
     return known;
   }
 
-  /// Returns the schema that `CREATE EXTENSION` has put one into; null if there is none.
+  /// Returns the schema in which `CREATE EXTENSION` recorded an extension, or null if there is
+  /// none.
   public static @Nullable SchemaDescriptor notedIn(Extension extension, CatalogSnapshot catalog) {
     for (SchemaDescriptor schema : catalog.ofKind(SchemaDescriptor.class)) {
       if (schema.extensions().contains(extension.sqlName())) {
@@ -77,12 +78,12 @@ public final class InstalledExtensions {
     return null;
   }
 
-  /// Returns all of them with the names of their schemas.
+  /// Returns the installed extensions with the names of their schemas.
   Map<Extension, String> all() {
     return schemas;
   }
 
-  /// Returns the name of the schema of one; `pg_catalog` if it is not among them.
+  /// Returns the name of an extension's schema, or `pg_catalog` if it is not installed.
   String schemaOf(Extension extension) {
     return schemas.getOrDefault(extension, SYSTEM);
   }
@@ -91,20 +92,21 @@ public final class InstalledExtensions {
     return schemaOf(extension).equals(SYSTEM) || path.contains(schemaOf(extension));
   }
 
-  /// Returns the name of an object of one as SQL, with the schema unless that is searched.
+  /// Returns the SQL name of an extension's object, qualified unless its schema is on the search
+  /// path.
   public String name(Extension extension, String object, List<String> path) {
     return isOn(extension, path)
         ? QuotedName.of(object)
         : QuotedName.joined(List.of(schemaOf(extension), object));
   }
 
-  /// Returns whether a qualified name is that of a user's type.
+  /// Returns whether a qualified name refers to a user-defined type.
   static boolean isOwnType(List<String> name, CatalogSnapshot catalog) {
     SchemaDescriptor schema = name.size() == 2 ? catalog.schema(name.getFirst()) : null;
     return schema != null && catalog.ownType(schema.id(), name.getLast()) != null;
   }
 
-  /// One look through a catalog.
+  /// One scan of a catalog for uses of extensions.
   private static final class Search {
     private final CatalogSnapshot catalog;
     private final Set<Extension> used = EnumSet.of(Extension.PLPGSQL);
@@ -152,7 +154,7 @@ public final class InstalledExtensions {
           }
         }
         default -> {
-          // It has nothing of a type.
+          // Other objects reference no type.
         }
       }
       if (object instanceof Relation relation
@@ -205,7 +207,8 @@ public final class InstalledExtensions {
       }
     }
 
-    /// Many columns, and some types of users, are called `vector`.
+    /// Only a cast counts as a use, because many columns and some user-defined types are named
+    /// `vector`.
     private boolean isCastToVector(String text, Matcher name) {
       boolean cast =
           text.startsWith("::", name.start() - "::".length())
@@ -215,7 +218,8 @@ public final class InstalledExtensions {
       return cast && !isOwnType(List.of(schema, Types.VECTOR.name()), catalog);
     }
 
-    /// Only the types of its operands tell `%` of texts from that of numbers.
+    /// Binds the stored SQL, because only the operand types distinguish the trigram operator `%`
+    /// from modulo.
     private boolean comparesTrigrams(Relation relation) {
       CatalogView names = SystemTables.ofTexts(catalog);
       for (String text : Dependencies.texts((Descriptor) relation)) {

@@ -55,7 +55,8 @@ final class JobRows {
     }
   }
 
-  /// Statistics may be out of date, and the end is never certain: less than 1, or NULL without any.
+  /// Returns the estimated progress, or NULL if the table has no statistics. It stays below 1,
+  /// because statistics may be stale and completion is not certain yet.
   private static @Nullable Double fraction(JobRun.@Nullable Checkpoint reached) {
     if (reached == null) {
       return 0.0;

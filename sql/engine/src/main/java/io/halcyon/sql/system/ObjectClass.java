@@ -4,8 +4,8 @@ import io.halcyon.sql.error.SqlError;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The kinds of objects that `classid` columns refer to, with the catalog columns that identify
-/// one. A column's name is empty if there is none.
+/// The kinds of object that `classid` columns refer to, each with the catalog columns that identify
+/// an object. A column name is empty if the catalog has no such column.
 enum ObjectClass {
   RELATION("pg_class", "relname", "relnamespace", ""),
   TYPE("pg_type", "typname", "typnamespace", ""),
@@ -37,7 +37,7 @@ enum ObjectClass {
     this.parentColumn = parentColumn;
   }
 
-  /// @throws SqlError 0A000 if there is none of that OID
+  /// @throws SqlError 0A000 if no object class has that OID
   static ObjectClass of(long oid) {
     return Stream.of(values())
         .filter(each -> each.oid() == oid)

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_describe_object` and `pg_identify_object`. Serves one call.
+/// Implements `pg_describe_object` and `pg_identify_object`. An instance serves one call.
 record ObjectDescriptions(CatalogView reader, SessionContext session) {
   private static final Map<String, String> DEFAULT_ACL_KINDS =
       Map.of("r", "relations", "S", "sequences", "f", "functions", "T", "types", "n", "schemas");
@@ -39,7 +39,7 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
         && (address.column() == 0 || columnName(address) != null);
   }
 
-  /// Returns an object in words; null if there is none.
+  /// Returns the description of an object, or null if it does not exist.
   @Nullable String describe(ObjectAddress address) {
     if (!exists(address)) {
       return null;

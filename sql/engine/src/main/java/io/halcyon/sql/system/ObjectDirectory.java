@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The names of a catalog's objects by their addresses. Each class is read from its system table
-/// once for a catalog version, because functions look objects up row by row. Thread-safe.
+/// Maps object addresses to names. Each object class is read from its system table once per catalog
+/// version and cached, because functions look objects up row by row. Thread-safe.
 final class ObjectDirectory {
   private static final Map<CatalogSnapshot, Cache> CACHES =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -31,12 +31,12 @@ final class ObjectDirectory {
   private static final Map<String, String> ROUTINE_NOUNS =
       Map.of("p", "procedure", "a", "aggregate");
 
-  /// @param noun its kind, as `pg_identify_object` has it
+  /// @param noun the object's kind, as `pg_identify_object` reports it
   /// @param schema empty if it has none
-  /// @param parent the OID of the table, domain or role that it belongs to; else 0
+  /// @param parent the OID of the table, domain or role that it belongs to; otherwise 0
   record Entry(String noun, String schema, String name, long parent) {}
 
-  /// Does not refer to its catalog, which would keep that from being collected.
+  /// Must not reference its catalog, or the weak key could never be garbage collected.
   private record Cache(
       Map<ObjectClass, Map<Long, Entry>> objects, Map<Long, Map<Integer, String>> columns) {}
 

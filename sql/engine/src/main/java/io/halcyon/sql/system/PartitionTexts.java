@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Partition keys, bounds and constraints as SQL.
+/// Deparses partition keys, bounds and constraints into SQL.
 public record PartitionTexts(CatalogSnapshot catalog, SessionContext session) {
-  /// `pg_get_partkeydef`: null unless the OID is a partitioned table's.
+  /// Implements `pg_get_partkeydef`. Returns null unless the OID is that of a partitioned table.
   public @Nullable String key(long oid) {
     return catalog.find((int) oid) instanceof TableDescriptor table && table.partitionKey() != null
         ? "%s (%s)".formatted(table.partitionKey().strategy(), String.join(", ", parts(table)))
@@ -80,8 +80,8 @@ public record PartitionTexts(CatalogSnapshot catalog, SessionContext session) {
         : text;
   }
 
-  /// `pg_get_partition_constraintdef`: null if the OID is no partition's, or nothing restricts its
-  /// rows.
+  /// Implements `pg_get_partition_constraintdef`. Returns null if the OID is not that of a
+  /// partition, or the partition has no constraint.
   public @Nullable String constraint(long oid) {
     List<String> conjuncts = new ArrayList<>();
     if (catalog.find((int) oid) instanceof TableDescriptor table) {

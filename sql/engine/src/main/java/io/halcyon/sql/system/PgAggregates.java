@@ -8,7 +8,8 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 
-/// `pg_aggregate`. Built-in aggregates are not made of SQL functions, so they name none. Stateless.
+/// Produces `pg_aggregate`. Built-in aggregates are not composed of SQL functions, so their rows
+/// reference none. Stateless.
 final class PgAggregates {
   private static final int INTERNAL_TYPE = 2281;
 

@@ -80,7 +80,7 @@ final class PgCollations {
     }
   }
 
-  /// Returns a `COLLATE` clause with a leading space; nothing for null.
+  /// Returns a `COLLATE` clause with a leading space, or an empty string for null.
   static String clause(@Nullable Collation collation, List<String> path, CatalogSnapshot catalog) {
     return collation == null
         ? ""

@@ -92,7 +92,7 @@ final class PgConstraints {
     return part.typeIn(table).collationOid();
   }
 
-  /// Returns an `int2vector` or `oidvector`, whose first element has the number 0.
+  /// Returns an `int2vector` or `oidvector`, whose lower bound is 0.
   static SqlArray vector(SqlType type, List<? extends Object> values) {
     return values.isEmpty()
         ? SqlArray.empty(type)

@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// `pg_default_acl`, by which psql shows default privileges and `pg_dump` keeps them. Stateless.
+/// Produces `pg_default_acl`, from which psql and `pg_dump` read default privileges. Stateless.
 final class PgDefaultAcl {
-  /// Its rows have OIDs of their own, which nothing else is near to.
+  /// The start of the OID range reserved for these rows.
   private static final long OIDS_FROM = 7L << 28;
 
-  /// What one row is about.
+  /// The key of one row.
   private record Scope(int owner, int schema, Kind kind) {
     static Scope of(DefaultPrivilege each) {
       return new Scope(each.owner(), each.schema(), each.kind());
@@ -71,7 +71,8 @@ final class PgDefaultAcl {
     };
   }
 
-  /// What holds anywhere takes the place of the owner's own; what holds in a schema adds to that.
+  /// Returns a row's ACL items. Database-wide defaults replace the built-in ones; per-schema
+  /// defaults add to them.
   private static List<String> items(Scope scope, CatalogSnapshot catalog, SessionContext session) {
     List<Acl.Item> items = new ArrayList<>();
     for (RoleDescriptor role : catalog.roles()) {

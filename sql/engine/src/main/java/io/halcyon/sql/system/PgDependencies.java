@@ -6,9 +6,10 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
 import java.util.List;
 
-/// `pg_depend`, and `pg_rewrite`, by way of which views depend on what they read. Stateless.
+/// Produces `pg_depend`, and `pg_rewrite`, through whose rules views depend on the relations that
+/// they read. Stateless.
 final class PgDependencies {
-  /// The rules of views have an OID of their own, which nothing else is near to.
+  /// The start of the OID range reserved for the rules of views.
   static final long RULES_FROM = 3L << 29;
 
   private PgDependencies() {}

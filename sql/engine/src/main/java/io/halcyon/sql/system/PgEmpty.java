@@ -2,7 +2,8 @@ package io.halcyon.sql.system;
 
 import java.util.List;
 
-/// The system tables about what there is nothing of here, but which clients ask for. Stateless.
+/// The system tables that are always empty: Halcyon lacks their features, but clients query them.
+/// Stateless.
 final class PgEmpty {
   private static final List<String> NAMES =
       List.of(

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_proc` and its kin, `pg_operator` and `pg_cast`: what users have made, and what is built in
-/// and works. Stateless.
+/// Produces `pg_proc` and related tables, `pg_operator` and `pg_cast`. They list user-defined
+/// objects and the built-in ones that are implemented. Stateless.
 final class PgFunctions {
   private static final int INTERNAL = 12;
   private static final int SQL = 14;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The fixed privileges on system schemas and tables. `pg_init_privs` lists them too, so that
-/// `pg_dump` does not take them for grants. Stateless.
+/// `pg_dump` does not mistake them for grants. Stateless.
 final class PgInitialPrivileges {
   private static final Set<String> SUPERUSERS_ONLY = Set.of("pg_authid", "pg_shadow");
 
@@ -24,7 +24,7 @@ final class PgInitialPrivileges {
     return acl("r", isReadable(table.relation().name()) ? "r" : "", catalog, session);
   }
 
-  /// Returns whether everybody may read a system table.
+  /// Returns whether `PUBLIC` may read a system table.
   static boolean isReadable(String table) {
     return !SUPERUSERS_ONLY.contains(table);
   }

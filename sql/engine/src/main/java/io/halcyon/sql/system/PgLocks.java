@@ -28,7 +28,7 @@ final class PgLocks {
 
   private static final int TUPLES_PER_PAGE = 1_000;
 
-  /// Of those that no session waits for.
+  /// The maximum number of uncontended advisory locks that are listed.
   private static final int ADVISORY_LOCKS_MAX = 10_000;
 
   private record Advisory(int database, int space, long number) {}
@@ -110,8 +110,8 @@ final class PgLocks {
     }
   }
 
-  /// Queries match waiters to holders by `page` and `tuple`, or by `transactionid`. Rows are
-  /// numbered for that, because a hash would reveal the key.
+  /// Monitoring queries match waiters to holders by `page` and `tuple`, or by `transactionid`.
+  /// Locked rows get sequential numbers for that, because a hash would reveal the key.
   private void addRow(List<RowLock> locks, int number) {
     RowLock first = locks.getFirst();
     DecodedKey key = DecodedKey.of(catalog, first.key().array());

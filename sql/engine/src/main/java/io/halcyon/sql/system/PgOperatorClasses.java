@@ -24,13 +24,14 @@ final class PgOperatorClasses {
   private static final long GIST = 783;
   private static final long GIN = 2742;
 
-  /// Each class of an extension has a family of its own, with the same OID.
+  /// The start of the OID range for extensions' operator classes. Each has its own family with the
+  /// same OID.
   private static final long EXTENSIONS_FROM = 14_000;
 
   private record Entry(
       long oid, long method, String name, long family, int type, boolean isDefault) {}
 
-  /// Is initialized on first use, when the system tables are.
+  /// A lazy holder, loaded on first use, when the system tables are already initialized.
   private static final class Known {
     static final List<Entry> ALL = load();
   }
@@ -58,7 +59,7 @@ final class PgOperatorClasses {
     }
     addOfExtension(all, BTREE, "citext_ops", Types.CITEXT.oid(), true);
     addOfExtension(all, GIN, "gin_trgm_ops", Types.TEXT.oid(), false);
-    // Those of btree_gin and btree_gist.
+    // The operator classes of btree_gin and btree_gist.
     for (Entry ordered : Lists.filter(all, each -> each.method() == BTREE && each.isDefault())) {
       for (long method : List.of(GIN, GIST)) {
         if (!Lists.any(
@@ -91,7 +92,7 @@ final class PgOperatorClasses {
     all.add(new Entry(oid, method, name, oid, type, isDefault));
   }
 
-  /// Returns the OID of the class of a part of an index; 0 if PostgreSQL has none for its type.
+  /// Returns the OID of an index part's operator class, or 0 if PostgreSQL has none for its type.
   static long of(TableDescriptor table, IndexDescriptor index, IndexDescriptor.Part part) {
     long method = PgRelations.methodOf(index);
     OperatorClass named = part.terms();

@@ -94,7 +94,7 @@ final class PgPolicies {
         + ")";
   }
 
-  /// Returns the comment on one; null if there is none.
+  /// Returns the comment on a policy, or null if there is none.
   static @Nullable String comment(int oid, CatalogSnapshot catalog) {
     return catalog.secured().stream()
         .flatMap(table -> table.security().policies().stream())

@@ -129,7 +129,7 @@ final class PgRelations {
             .set("relforcerowsecurity", table.security().forced())
             .set("relchecks", table.checks().size())
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())
-            // What psql takes for the sign that there are foreign keys.
+            // psql looks for foreign keys only if this is set.
             .set("relhastriggers", keys || !table.triggers().isEmpty());
     PgPartitions.ofTable(rows, table, catalog, session);
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
@@ -213,7 +213,8 @@ final class PgRelations {
     }
   }
 
-  /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.
+  /// Adds a table's columns. `pg_dump` relies on gapless column numbers, so removed and hidden
+  /// columns are listed as dropped.
   private static void columns(
       SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
     systemColumn(rows, table, "tableoid", Types.OID, -6);

@@ -51,7 +51,7 @@ final class PgServer {
         SystemTable.of("pg_catalog.pg_description", PgServer::descriptions));
   }
 
-  /// Returns the OID of a schema that is there.
+  /// Returns the OID of a schema, or 0 if it does not exist.
   static long schemaId(String name, CatalogSnapshot catalog) {
     return switch (name) {
       case "pg_catalog" -> PG_CATALOG;
@@ -121,7 +121,7 @@ final class PgServer {
     }
   }
 
-  /// Returns the OID of the system table that objects of a kind are in.
+  /// Returns the OID of the system catalog that lists objects of this kind.
   static long catalogOf(Descriptor descriptor) {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;

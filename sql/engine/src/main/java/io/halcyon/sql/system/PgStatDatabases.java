@@ -11,8 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `pg_stat_database`, and the views of PostgreSQL's background processes, whose one row monitoring
-/// tools rely on. What never happens here is 0; what is not measured is NULL. Stateless.
+/// Produces `pg_stat_database` and the views of PostgreSQL's background processes, in which
+/// monitoring tools expect one row. Counters of events that never occur here are 0; those that are
+/// not measured are NULL. Stateless.
 final class PgStatDatabases {
   private static final double MICROS_PER_MILLI = 1e3;
 

@@ -78,7 +78,7 @@ final class PgStatStatements {
         });
   }
 
-  /// Without authentication, a name that is no role acts as the first superuser.
+  /// Without authentication, a user name that has no role acts as the bootstrap superuser.
   private static @Nullable Object userId(
       String user, CatalogSnapshot catalog, SessionContext session) {
     RoleDescriptor role = catalog.role(user);

@@ -19,8 +19,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The `pg_stat` and `pg_statio` views of tables, indexes and sequences. What never happens here,
-/// such as a vacuum, is 0; what is not measured, such as block reads, is NULL. Stateless.
+/// Produces the `pg_stat` and `pg_statio` views of tables, indexes and sequences. Counters of
+/// events that never occur here, such as vacuums, are 0; those that are not measured, such as block
+/// reads, are NULL. Stateless.
 final class PgStatTables {
   private PgStatTables() {}
 

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What `ANALYZE` has found: `pg_stats`. Stateless.
+/// Produces `pg_stats`, the statistics that `ANALYZE` collects. Stateless.
 final class PgStatistics {
   private PgStatistics() {}
 
@@ -26,7 +26,7 @@ final class PgStatistics {
     return List.of(SystemTable.of("pg_catalog.pg_stats", PgStatistics::columns));
   }
 
-  /// They have values of rows, so only of columns that the user may read.
+  /// Statistics contain row values, so only columns that the user may read are listed.
   private static void columns(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     Authority user = Authority.of(catalog, session);
     for (Descriptor descriptor : catalog.all()) {
@@ -56,7 +56,8 @@ final class PgStatistics {
 
   private static void spread(
       ColumnStatistics found, long count, SqlType type, SessionContext session, SystemRows rows) {
-    // PostgreSQL's sign for a number that is expected to grow with the table.
+    // As in PostgreSQL, a negative fraction means that the count is expected to grow with the
+    // table.
     double distinct =
         found.distinct() > count / 10.0 ? -found.distinct() / count : found.distinct();
     UnaryOperator<Object> text = value -> TextFormats.write(type, value, session);

@@ -11,7 +11,7 @@ final class PgTextSearch {
   private static final int SIMPLE_TEMPLATE = 3727;
   private static final int SIMPLE_DICTIONARY = 3765;
 
-  /// The dictionaries of languages follow it, in the order of their configurations.
+  /// The OIDs of the language dictionaries follow this one, in the order of their configurations.
   private static final int SNOWBALL_TEMPLATE = 13_100;
 
   // Token types, as PostgreSQL's parser numbers them.

@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_trigger` and its kin: those of users, and two for each foreign key, where PostgreSQL has
-/// four, so that one can see whether it is enforced. Stateless.
+/// Produces `pg_trigger` and related views. Besides user triggers, it lists two for each foreign
+/// key (PostgreSQL has four), which show whether the key is enforced. Stateless.
 public final class PgTriggers {
-  /// They have OIDs of their own, which nothing else is near to.
+  /// The starts of the OID ranges reserved for foreign key triggers.
   private static final long CHILDREN_FROM = 4L << 29;
 
   private static final long PARENTS_FROM = 5L << 29;
@@ -41,7 +41,7 @@ public final class PgTriggers {
 
   private PgTriggers() {}
 
-  /// @param onChild whether it looks at the rows that refer, rather than at those referred to
+  /// @param onChild whether the trigger is on the referencing table rather than the referenced one
   private record Trigger(TableDescriptor child, ForeignKeyDescriptor key, boolean onChild) {
     long id() {
       return (onChild ? CHILDREN_FROM : PARENTS_FROM) + key.id();
@@ -140,7 +140,7 @@ public final class PgTriggers {
     }
   }
 
-  /// Returns a trigger's place, from 1, among those that fire at the same point.
+  /// Returns a trigger's 1-based position among those that fire at the same point.
   private static int order(TriggerText text, TriggerDescriptor.Event event) {
     TriggerDescriptor own = text.trigger();
     return 1
@@ -160,7 +160,7 @@ public final class PgTriggers {
       if (!Shown.CONSTRAINTS.isFor(user, text.table().id())) {
         continue;
       }
-      // The standard knows no TRUNCATE.
+      // The SQL standard has no TRUNCATE triggers.
       for (TriggerDescriptor.Event event :
           Lists.filter(text.events(), each -> each != TriggerDescriptor.Event.TRUNCATE)) {
         var _ =
@@ -221,8 +221,8 @@ public final class PgTriggers {
             .all(0, "tgparentid", "tgfoid", "tgnargs");
   }
 
-  /// Returns what a trigger does, in the words of `CREATE TRIGGER` as far as they go; null if there
-  /// is none of that OID.
+  /// Returns a trigger's definition as `CREATE TRIGGER`, approximated for foreign key triggers.
+  /// Returns null if no trigger has that OID.
   public static @Nullable String definition(long oid, boolean brief, CatalogView reader) {
     CatalogSnapshot catalog = reader.snapshot();
     for (TriggerText text : TriggerText.all(catalog)) {

@@ -11,7 +11,8 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import java.util.List;
 
-/// What PostgreSQL has as views for people: `pg_tables` and its kin, and `pg_sequence`. Stateless.
+/// Produces PostgreSQL's convenience views, such as `pg_tables` and `pg_indexes`, and
+/// `pg_sequence`. Stateless.
 final class PgViews {
   private PgViews() {}
 
@@ -51,7 +52,6 @@ final class PgViews {
     }
   }
 
-  /// Which tables there are; how much is read is not counted.
   private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table) {

@@ -28,18 +28,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Answers one call of `has_table_privilege` or a related function.
+/// Evaluates one call of `has_table_privilege` or a related function.
 ///
-/// An unknown name is an error. An unknown OID of an object gives NULL, since a query may meet one
-/// that has just been dropped; that of a role has the privileges of `PUBLIC`. Arguments are checked
-/// in PostgreSQL's order, which is from left to right except for sequences.
+/// An unknown name is an error. An unknown object OID yields NULL, because a query may encounter an
+/// object that has just been dropped. An unknown role OID has the privileges of `PUBLIC`. Arguments
+/// are checked in PostgreSQL's order, which is from left to right except for sequences.
 ///
-/// @param arguments an optional role, the object, perhaps a column, and the list of privileges
+/// @param arguments an optional role, the object, an optional column, and the list of privileges
 record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Object> arguments) {
   private static final String GRANT_OPTION = " WITH GRANT OPTION";
   private static final String ADMIN_OPTION = " WITH ADMIN OPTION";
 
-  /// An obsolete privilege that may be asked for, and that nobody has.
+  /// An obsolete privilege that is accepted as an argument but that no role has.
   private static final String RULE = "RULE";
 
   private static final Set<String> OF_TABLES =
@@ -53,13 +53,14 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
           "pg_stat_reset_single_table_counters",
           "pg_stat_statements_reset");
 
-  /// One item of the list.
+  /// One item of the privilege list.
   private record Asked(String name, boolean grantable) {
     Privilege privilege() {
       return name.equals("TEMP") ? Privilege.TEMPORARY : Privilege.valueOf(name);
     }
 
-    /// Returns whether it is a privilege that everybody has on a built-in object.
+    /// Returns whether this is the privilege that `PUBLIC` has on a built-in object, without the
+    /// grant option.
     boolean isPlain(Privilege ofEverybody) {
       return !grantable && privilege() == ofEverybody;
     }
@@ -168,7 +169,7 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
             each -> !each.grantable() && !SUPERUSERS_FUNCTIONS.contains(builtIn.name()));
   }
 
-  /// Everybody may use a type; that cannot be revoked.
+  /// Every role may use every type; that cannot be revoked.
   @Nullable Boolean onType() {
     Authority role = role();
     long oid = oid(Types.REGTYPE);
@@ -204,7 +205,7 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
     return any(role(), asked(Set.of("SET", "ALTER SYSTEM")), _ -> false);
   }
 
-  /// Answers for a kind of object that does not exist here.
+  /// Evaluates the function for a kind of object that Halcyon does not have.
   @Nullable Boolean onAbsent(String noun) {
     var _ = role();
     if (object() instanceof String name) {
@@ -249,7 +250,8 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
     return asked(names, List.of(GRANT_OPTION));
   }
 
-  /// @throws SqlError 22023 if an item is none of the names, with or without one of the options
+  /// @throws SqlError 22023 if an item is not one of `names`, optionally followed by one of
+  ///     `options`
   private List<Asked> asked(Set<String> names, List<String> options) {
     List<Asked> asked = new ArrayList<>();
     for (String item : ((String) arguments.getLast()).split(",", -1)) {
@@ -268,7 +270,7 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
     return asked;
   }
 
-  /// Returns the name or OID before the privileges.
+  /// Returns the argument that precedes the privilege list: a name or an OID.
   private Object object() {
     return arguments.get(arguments.size() - 2);
   }
@@ -325,7 +327,7 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
     if (role != null && !Rights.isEverybody(role)) {
       return role.id();
     }
-    // A trusted name without a role is as good as the first role.
+    // Without authentication, a user name that has no role acts as the bootstrap superuser.
     if (given.equals(Acting.of(session).login()) && !session.services().authenticated()) {
       return RoleDescriptor.FIRST.id();
     }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Columns of PostgreSQL's own rows of a catalog, from the resource of its name. Read on first use.
-/// Thread-safe.
+/// Catalog rows recorded from PostgreSQL, loaded on first use from the resource named after the
+/// table. Thread-safe.
 final class RecordedRows {
   private static final Map<String, Map<Object, SystemRow>> TABLES = new ConcurrentHashMap<>();
 

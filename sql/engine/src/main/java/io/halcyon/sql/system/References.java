@@ -34,8 +34,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the objects that a stored text refers to, by binding it against a catalog that records its
-/// lookups. Serves one text.
+/// Finds the objects that stored SQL references, by binding it against a catalog that records its
+/// lookups. An instance serves one text.
 final class References implements Catalog {
   private static final Pattern STRING = Pattern.compile("'([^']*)'");
 
@@ -46,7 +46,7 @@ final class References implements Catalog {
     this.names = names;
   }
 
-  /// Returns those of a view's query.
+  /// Returns the objects that a view's query references.
   static Set<ObjectAddress> ofQuery(Relation view, CatalogSnapshot catalog) {
     String query = Objects.requireNonNull(view.query());
     References references = new References(SystemTables.ofTexts(catalog).inside(view));
@@ -56,10 +56,10 @@ final class References implements Catalog {
     return references.with(Dependencies.needs(view));
   }
 
-  /// Returns those of an expression.
+  /// Returns the objects that an expression references.
   ///
-  /// @param binder says what its column names mean
-  /// @param table whose columns these are; null if they are no table's
+  /// @param binder resolves the expression's column names
+  /// @param table the table that has those columns; null if there is none
   static Set<ObjectAddress> ofExpression(
       String text,
       java.util.function.Function<Catalog, RowExpressions> binder,
@@ -78,7 +78,7 @@ final class References implements Catalog {
     calls.userFunctions().forEach(id -> found.add(ObjectClass.FUNCTION.at(id)));
   }
 
-  /// Such expressions have no subqueries, so each column name is one of the table's.
+  /// These expressions have no subqueries, so every column name belongs to the table.
   private void addColumns(Expression expression, TableDescriptor table) {
     var _ =
         Printer.print(
@@ -95,7 +95,7 @@ final class References implements Catalog {
             });
   }
 
-  /// A query keeps the name of an index as a string, with its schema.
+  /// A stored query references an index by a schema-qualified string literal.
   private void addIndexes(String query) {
     for (Matcher string = STRING.matcher(query); string.find(); ) {
       List<String> name = QuotedName.parts(string.group(1));
@@ -107,7 +107,7 @@ final class References implements Catalog {
     }
   }
 
-  /// Returns what was found, and those of some relations of which no column was.
+  /// Returns the objects found, plus those of the given relations for which no column was found.
   private Set<ObjectAddress> with(List<Integer> relations) {
     for (int id : relations) {
       if (names.snapshot().find(id) instanceof Relation
@@ -118,7 +118,7 @@ final class References implements Catalog {
     return found;
   }
 
-  /// Hides a view's query: what that refers to is the view's own matter.
+  /// Presents a view as a table, because its query's references are the view's own dependencies.
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
     RelationDescriptor meant = names.relation(name);

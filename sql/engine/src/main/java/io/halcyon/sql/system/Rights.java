@@ -22,11 +22,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Whose an object is and who may use it, as system tables show it. Stateless.
+/// Formats the owner and ACL columns of system tables. Stateless.
 public final class Rights {
   private Rights() {}
 
-  /// Returns the name of a role; null if there is none of that OID.
+  /// Returns the name of a role, or null if no role has that OID.
   public static @Nullable String roleName(
       long oid, CatalogSnapshot catalog, SessionContext session) {
     return catalog.find((int) oid) instanceof RoleDescriptor role && !isEverybody(role)
@@ -34,7 +34,7 @@ public final class Rights {
         : null;
   }
 
-  /// Returns the OID of a role; null if there is none of that name.
+  /// Returns the OID of a role, or null if no role has that name.
   public static @Nullable Long roleId(
       String name, CatalogSnapshot catalog, SessionContext session) {
     return RoleRows.all(catalog).stream()
@@ -44,7 +44,8 @@ public final class Rights {
         .orElse(null);
   }
 
-  /// Where nobody proves who he is, a name without a role stands for the owner of everything.
+  /// Returns a role's display name. Without authentication, a login name that has no role is shown
+  /// in place of the bootstrap superuser.
   static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     String user = Acting.of(session).login();
     return role.id() == PgServer.OWNER && catalog.role(user) == null ? user : role.name();
@@ -54,32 +55,32 @@ public final class Rights {
     return name(catalog.owner(object), catalog, session);
   }
 
-  /// Returns the privileges on an object; null if they are those of a new one.
+  /// Returns an object's ACL, or null if it equals the default.
   ///
-  /// @param kind of the object, as {@link AclText#ofNew} has it
+  /// @param kind the object's kind, as for {@link AclText#ofNew}
   static @Nullable SqlArray granted(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
     List<String> usual = AclText.ofNew(kind, ownerName(object, catalog, session));
     List<String> items = ofColumn(object, AclEntry.WHOLE, catalog, session);
-    // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
+    // For schema public, clients would read NULL as its initial ACL, which is open to all roles.
     boolean isPublic =
         kind.equals("n") && catalog.schemaName(object).equals(SchemaDescriptor.PUBLIC_NAME);
     return items.equals(usual) && !isPublic ? null : SqlArray.of(Types.TEXT, items);
   }
 
-  /// Returns the privileges on a database; null if they are those of a new one.
+  /// Returns a database's ACL, or null if it equals the default.
   static @Nullable SqlArray granted(
       DatabaseDescriptor database, CatalogSnapshot catalog, SessionContext session) {
     return granted(database.id(), "d", catalog, session);
   }
 
-  /// Returns the privileges on a function; null if they are those of a new one.
+  /// Returns a function's ACL, or null if it equals the default.
   static @Nullable SqlArray granted(
       FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
     return granted(function.id(), "f", catalog, session);
   }
 
-  /// Returns the privileges on a column; null if there are none.
+  /// Returns a column's ACL, or null if it is empty.
   static @Nullable SqlArray grantedOnColumn(
       int relation, int column, CatalogSnapshot catalog, SessionContext session) {
     List<String> items =

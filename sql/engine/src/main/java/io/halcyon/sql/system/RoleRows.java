@@ -33,7 +33,7 @@ final class RoleRows {
     }
   }
 
-  /// `pg_authid`, from which `pg_dumpall` takes what passwords are checked with.
+  /// Produces `pg_authid`, from which `pg_dumpall` reads password verifiers.
   static void secrets(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     if (!Authority.of(catalog, session).isSuperuser()) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_authid");
@@ -120,7 +120,7 @@ final class RoleRows {
     }
   }
 
-  /// Who may use which keys, as it was granted.
+  /// Produces `halcyon_key_privileges`: the privileges on key prefixes, as they were granted.
   static void keys(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof RoleDescriptor role) {

@@ -14,16 +14,16 @@ import io.halcyon.sql.value.Row;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the session's user what it may know of sequences.
+/// Reports the state and parameters of sequences, subject to the user's privileges.
 record SequenceInquiries(CatalogSnapshot catalog, SessionContext session) {
   private static final List<Privilege> TO_READ = List.of(Privilege.SELECT, Privilege.USAGE);
 
-  /// Returns null for a sequence that is unused.
+  /// Returns the last value issued, or null if the sequence has not been used.
   @Nullable Long lastValue(long oid) {
     return lastOf(require(oid, TO_READ));
   }
 
-  /// Returns null also for a sequence that the user may not read.
+  /// Like {@link #lastValue}, but returns null if the user may not read the sequence.
   @Nullable Long visibleLastValue(SequenceDescriptor sequence) {
     return mayAny(TO_READ, sequence) ? lastOf(sequence) : null;
   }

@@ -10,13 +10,13 @@ import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What `information_schema` tells of an object: all to its owner, and to others what their
-/// privileges on it concern, as PostgreSQL's views have it.
+/// The aspects of an object that `information_schema` can show. As in PostgreSQL, the owner sees
+/// all of them, and other roles see those that their privileges relate to.
 enum Shown {
-  /// That it is there.
+  /// The object's existence.
   NAME,
   COLUMNS,
-  /// Triggers, too.
+  /// Constraints and triggers.
   CONSTRAINTS;
 
   boolean isFor(Authority user, int object) {
@@ -25,13 +25,13 @@ enum Shown {
             .anyMatch(each -> comesWith(each) && user.mayOnAnyColumn(each, object));
   }
 
-  /// @param column its `attnum`
+  /// @param column the column's `attnum`
   static boolean isColumnFor(Authority user, int relation, int column) {
     return user.owns(relation)
         || Lists.any(Acl.OF_COLUMNS, each -> user.mayOnColumn(each, relation, column));
   }
 
-  /// Returns the objects of which it is shown to a session's user.
+  /// Returns the objects for which the session's user may see this aspect.
   List<Descriptor> objects(CatalogSnapshot catalog, SessionContext session) {
     Authority user = Authority.of(catalog, session);
     return catalog.all().stream().filter(each -> isFor(user, each.id())).toList();

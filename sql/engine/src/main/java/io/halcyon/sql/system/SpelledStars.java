@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Writes the columns that a view sees of its tables in the place of stars. It knows nothing of
-/// `USING` or `WITH`: whether the text means the same is for {@link ViewText} to find out.
+/// Expands `*` in a view's query to the columns that the view sees. It ignores `USING` and `WITH`,
+/// so {@link ViewText} verifies that the result has the same meaning.
 record SpelledStars(CatalogView inside) implements Spelling {
   @Override
   public List<Query.Item> items(Query.Select select) {
@@ -49,7 +49,7 @@ record SpelledStars(CatalogView inside) implements Spelling {
     return items.isEmpty() ? List.of(item) : items;
   }
 
-  /// Returns what the query calls the columns of a table, each behind what it calls the table.
+  /// Returns a table's columns as pairs of table and column name, with the query's aliases applied.
   private List<List<String>> columns(TableRef.Relation table) {
     RelationDescriptor meant = inside.relation(table.name().parts());
     if (meant == null) {

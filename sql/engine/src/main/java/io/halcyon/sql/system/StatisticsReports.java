@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class StatisticsReports {
   private StatisticsReports() {}
 
-  /// Warns of servers that have not answered: an error would make the views useless just when they
-  /// are needed.
+  /// Fetches the counters and warns about servers that did not respond. An error would make the
+  /// views useless when they are most needed.
   ///
-  /// @param database whose objects are wanted; 0 for all
+  /// @param database the id of the database whose objects are wanted; 0 for all
   static StatisticsReport fetch(
       StatisticsSource.Scope scope, int database, SessionContext session) {
     StatisticsReport report = session.services().sessions().statistics().report(scope, database);

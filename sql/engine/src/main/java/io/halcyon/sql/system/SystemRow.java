@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A row of a system table, by the names of its columns.
+/// A row of a system table, with access by column name.
 record SystemRow(Map<String, Integer> ordinals, @Nullable Object[] values) {
-  /// Returns the rows of a system table, for another that is derived from it.
+  /// Returns the rows of a system table, from which another one is derived.
   ///
-  /// @param table in `pg_catalog` if it begins with `pg_`, else in `information_schema`
+  /// @param table a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
   static List<SystemRow> of(String table, CatalogSnapshot catalog, SessionContext session) {
     SystemTable source = SystemTables.named(table);
     SystemRows rows = new SystemRows(source.relation());

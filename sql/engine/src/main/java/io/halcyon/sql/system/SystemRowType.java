@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The row type of a system table, or its array type. Catalogs and `regtype` know it; declarations
-/// cannot use it.
+/// The row type of a system table, or its array type. It appears in the catalogs and in `regtype`,
+/// but declarations cannot use it.
 public record SystemRowType(String schema, String table, boolean array) {
   private static final Map<Long, SystemRowType> BY_OID = new HashMap<>();
 
@@ -28,7 +28,7 @@ public record SystemRowType(String schema, String table, boolean array) {
     return BY_OID.get(oid);
   }
 
-  /// Returns the OID of the one that a name means; null if it means none.
+  /// Returns the OID of the system row type that a name resolves to, or null if there is none.
   public static @Nullable Long oidOf(TypeName name, CatalogView reader) {
     RelationDescriptor relation = reader.relation(name.name().parts());
     return SystemTables.all().stream()

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of a system table in the making, by the names of its columns. What is not set is NULL. Not
-/// thread-safe.
+/// Builds the rows of a system table by column name. Unset columns are NULL. Not thread-safe.
 final class SystemRows {
   private final RelationDescriptor relation;
   private final Map<String, Integer> ordinals = new HashMap<>();
@@ -38,7 +37,8 @@ final class SystemRows {
     return this;
   }
 
-  /// Sets a column of the row; whole numbers may be given as any of them, and ACLs as texts.
+  /// Sets a column of the current row. An `Integer` is widened if necessary, and an ACL may be an
+  /// array of text.
   SystemRows set(String column, @Nullable Object value) {
     Integer ordinal = ordinals.get(column);
     if (ordinal == null) {
@@ -69,7 +69,7 @@ final class SystemRows {
     return this;
   }
 
-  /// Sets several columns to the same.
+  /// Sets several columns to the same value.
   SystemRows all(@Nullable Object value, String... columns) {
     for (String column : columns) {
       var _ = set(column, value);
@@ -81,7 +81,7 @@ final class SystemRows {
     return rows;
   }
 
-  /// Sets the columns that a row of another table has too; none if it is null.
+  /// Copies the same-named columns from a row of another table. Does nothing for null.
   SystemRows copy(@Nullable SystemRow other) {
     if (other != null) {
       other.ordinals().keySet().stream()

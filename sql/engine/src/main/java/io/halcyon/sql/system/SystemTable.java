@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A table whose rows are computed. Its columns are those of PostgreSQL's table or view, if there
-/// is one.
+/// A virtual table, whose rows are computed. It has the columns of PostgreSQL's table or view of
+/// that name, if there is one.
 ///
-/// @param view whether it is a view there
+/// @param view whether it is a view in PostgreSQL
 /// @param shared whether it has the same rows in all databases
 record SystemTable(
     RelationDescriptor relation, boolean view, boolean shared, SqlType rowType, Source source) {
-  /// What makes the rows.
+  /// Produces the rows.
   interface Source {
     void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows);
   }
@@ -36,22 +36,22 @@ record SystemTable(
     }
   }
 
-  /// @param name with the schema
+  /// @param name the schema-qualified name
   static SystemTable of(String name, Source source) {
     return of(Objects.requireNonNull(DEFINITIONS.get(name), name), source);
   }
 
-  /// Returns one of PostgreSQL's with further columns behind its own.
+  /// Returns a PostgreSQL system table with extra columns appended.
   static SystemTable extended(String name, String columns, Source source) {
     String[] row = Objects.requireNonNull(DEFINITIONS.get(name), name).clone();
     row[4] += "," + columns;
     return of(row, source);
   }
 
-  /// Returns a view that PostgreSQL does not have.
+  /// Returns a view that Halcyon defines.
   ///
-  /// @param oid one that no other relation has
-  /// @param columns with their types, separated by commas
+  /// @param oid an OID that no other relation has
+  /// @param columns comma-separated pairs of name and type
   static SystemTable own(int oid, String name, String columns, Source source) {
     String rowType = Integer.toString(oid + OWN_OIDS);
     String arrayType = Integer.toString(oid + 2 * OWN_OIDS);

@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads system tables, and leaves the others to the stored ones. Serves one statement.
+/// Reads system tables, and delegates all other tables to storage. An instance serves one
+/// statement.
 public final class SystemTables implements Tables {
   private static final List<SystemTable> ALL =
       Stream.of(
@@ -87,10 +88,10 @@ public final class SystemTables implements Tables {
 
   private final Tables stored;
   private final Supplier<CatalogSnapshot> catalog;
-  // Rows of those that were read: a join may open a table again and again.
+  // Caches the rows of each table read, because a join may open a table repeatedly.
   private final Map<Long, Batch> read = new HashMap<>();
 
-  /// @param stored all other tables
+  /// @param stored reads all other tables
   public SystemTables(Tables stored, Supplier<CatalogSnapshot> catalog) {
     this.stored = stored;
     this.catalog = catalog;
@@ -100,7 +101,7 @@ public final class SystemTables implements Tables {
     return ALL;
   }
 
-  /// @param name in `pg_catalog` if it begins with `pg_`, else in `information_schema`
+  /// @param name a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
   static SystemTable named(String name) {
     String schema = name.startsWith("pg_") ? "pg_catalog" : "information_schema";
     RelationDescriptor relation =
@@ -226,7 +227,7 @@ public final class SystemTables implements Tables {
     return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});
   }
 
-  /// Returns what names mean in the texts that a catalog keeps, whoever reads them.
+  /// Returns the catalog view in which stored SQL is resolved. It is the same for every reader.
   public static CatalogView ofTexts(CatalogSnapshot catalog) {
     return new CatalogView(catalog, SessionContext.FOR_TEXTS.searchPath(), byName());
   }

@@ -48,13 +48,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Objects of the catalog as SQL: `pg_get_indexdef` and its kin. Stateless.
+/// Deparses catalog objects into SQL, for `pg_get_indexdef` and related functions. Stateless.
 public final class SystemTexts {
-  /// Literals and quoted names, in which nothing is meant, or the value of a domain.
+  /// Matches a domain's `value` keyword, or a string literal or quoted identifier, which is
+  /// skipped.
   private static final Pattern VALUE =
       Pattern.compile("'(?:[^']|'')*'|(?<!\\.)\"value\"|\"[^\"]*\"|(?<![\\w$.])value(?![\\w$])");
 
-  /// Constraints that are indexes have an OID of their own, which nothing else is near to.
+  /// The start of the OID range reserved for index-backed constraints.
   private static final int CONSTRAINTS_FROM = 1 << 30;
 
   private SystemTexts() {}
@@ -63,14 +64,14 @@ public final class SystemTexts {
     return CONSTRAINTS_FROM + index.id();
   }
 
-  /// Returns the objects that may have a constraint of an OID.
+  /// Returns the objects that may have the constraint with an OID.
   private static List<Descriptor> withConstraint(int oid, CatalogSnapshot catalog) {
     return Stream.of(oid, oid - CONSTRAINTS_FROM)
         .flatMap(id -> catalog.withPart(id).stream())
         .toList();
   }
 
-  /// Returns whether a relation is found by its bare name; null if there is none.
+  /// Returns whether a relation's unqualified name resolves to it, or null if it does not exist.
   public static @Nullable Boolean isVisible(long oid, List<String> path, CatalogSnapshot catalog) {
     Descriptor found = catalog.find((int) oid);
     if (found instanceof Relation relation) {
@@ -99,19 +100,19 @@ public final class SystemTexts {
     return false;
   }
 
-  /// Returns the columns that may be named.
+  /// Returns the columns that are not hidden.
   static List<ColumnDescriptor> visible(TableDescriptor table) {
     return table.columns().stream().filter(column -> !column.hidden()).toList();
   }
 
-  /// Returns the indexes that somebody has made.
+  /// Returns the user-visible indexes, which excludes the index of a hidden primary key.
   static List<IndexDescriptor> indexesOf(TableDescriptor table) {
     return table.indexes().stream()
         .filter(index -> !index.primary() || table.hasPrimaryKey())
         .toList();
   }
 
-  /// Returns the table that has an index of an OID; null if none has.
+  /// Returns the table of the index with an OID, or null if there is none.
   public static @Nullable TableDescriptor tableOfIndex(long oid, CatalogSnapshot catalog) {
     for (Descriptor descriptor : catalog.withPart((int) oid)) {
       if (descriptor instanceof TableDescriptor table
@@ -122,7 +123,8 @@ public final class SystemTexts {
     return null;
   }
 
-  /// Returns the name of an index, with its schema unless that is searched; null if there is none.
+  /// Returns the name of an index, qualified unless its schema is on the search path. Returns null
+  /// if it does not exist.
   public static @Nullable String nameOfIndex(long oid, List<String> path, CatalogSnapshot catalog) {
     TableDescriptor table = tableOfIndex(oid, catalog);
     if (table == null) {
@@ -133,13 +135,13 @@ public final class SystemTexts {
     return QuotedName.along(path, schema, index.name());
   }
 
-  /// Returns the OID of a schema; null if there is none of that name.
+  /// Returns the OID of a schema, or null if no schema has that name.
   public static @Nullable Long schemaId(String name, CatalogSnapshot catalog) {
     long id = PgServer.schemaId(name, catalog);
     return id == 0 ? null : (Long) id;
   }
 
-  /// Returns the name of a schema as SQL; null if there is none of that OID.
+  /// Returns the SQL name of a schema, or null if no schema has that OID.
   public static @Nullable String schemaName(long oid, CatalogSnapshot catalog) {
     for (String name : List.of("pg_catalog", "information_schema")) {
       if (PgServer.schemaId(name, catalog) == oid) {
@@ -193,7 +195,7 @@ public final class SystemTexts {
     return found == null ? Integer.toString(id) : found.name();
   }
 
-  /// Returns the comments on a table's constraints, by the OIDs of these.
+  /// Returns the comments on a table's constraints, keyed by constraint OID.
   static Map<Integer, String> constraintComments(TableDescriptor table) {
     Map<Integer, String> comments = new TreeMap<>(table.constraintComments());
     for (IndexDescriptor index : table.indexes()) {
@@ -205,10 +207,10 @@ public final class SystemTexts {
     return comments;
   }
 
-  /// Returns the comment on an object; null if there is none.
+  /// Returns the comment on an object, or null if there is none.
   ///
-  /// @param system name of the system table that it is in
-  /// @param part number of a column; 0 for the object
+  /// @param system the name of the system catalog that lists the object
+  /// @param part a column number; 0 for the whole object
   public static @Nullable String comment(
       int oid, String system, int part, CatalogSnapshot catalog) {
     if (system.equals("pg_extension")) {
@@ -274,7 +276,7 @@ public final class SystemTexts {
             .orElse(null);
   }
 
-  /// Returns the name of the schema of a type, or of what a domain is over.
+  /// Returns the schema name of a type; for a domain, that of its base type.
   static String schemaOf(SqlType type, CatalogSnapshot catalog) {
     int oid = type.isArray() ? type.elementOid() : type.oid();
     int relation = RowTypes.relation(oid);
@@ -288,7 +290,7 @@ public final class SystemTexts {
     };
   }
 
-  /// Returns the name of a type, with its schema unless that is searched.
+  /// Returns the name of a type, qualified unless its schema is on the search path.
   public static String typeName(SqlType type, List<String> path, CatalogSnapshot catalog) {
     Domain domain = type.domain();
     boolean array = type.isArray() && (domain == null || domain.element() != null);
@@ -312,9 +314,9 @@ public final class SystemTexts {
     };
   }
 
-  /// Returns the statement that makes an index; null if there is none of that OID.
+  /// Returns the `CREATE INDEX` statement of an index, or null if no index has that OID.
   ///
-  /// @param part which of its columns alone, counted from 1; 0 for the statement
+  /// @param part a 1-based column number to return only that column; 0 for the whole statement
   public static @Nullable String index(
       long oid, int part, List<String> path, CatalogSnapshot catalog) {
     TableDescriptor table = tableOfIndex(oid, catalog);
@@ -380,13 +382,13 @@ public final class SystemTexts {
     return table.indexes().stream().filter(index -> index.id() == oid).findFirst().orElseThrow();
   }
 
-  /// Returns what stands behind the name of the table in `CREATE INDEX`.
+  /// Returns the part of `CREATE INDEX` that follows the table name.
   static String indexed(
       TableDescriptor table, IndexDescriptor index, List<String> path, CatalogSnapshot catalog) {
     return indexed(table, index, false, path, catalog);
   }
 
-  /// Returns the access method of PostgreSQL's that would have an index.
+  /// Returns the name of the PostgreSQL access method that corresponds to an index.
   static String method(IndexDescriptor index) {
     VectorIndexOptions vector = index.vector();
     if (vector != null) {
@@ -510,7 +512,8 @@ public final class SystemTexts {
     return columns.stream().map(id -> QuotedName.of(table.columnById(id).name())).toList();
   }
 
-  /// Returns a constraint as `ADD CONSTRAINT` would have it; null if there is none of that OID.
+  /// Returns a constraint's definition in `ADD CONSTRAINT` syntax, or null if no constraint has
+  /// that OID.
   public static @Nullable String constraint(long oid, List<String> path, CatalogSnapshot catalog) {
     for (Descriptor descriptor : withConstraint((int) oid, catalog)) {
       if (descriptor instanceof DomainDescriptor domain) {
@@ -551,7 +554,7 @@ public final class SystemTexts {
     return null;
   }
 
-  /// Returns the constraint that an index is there for.
+  /// Returns the definition of the constraint that an index backs.
   static String key(
       TableDescriptor table, IndexDescriptor index, List<String> path, CatalogSnapshot catalog) {
     if (index.excludes()) {

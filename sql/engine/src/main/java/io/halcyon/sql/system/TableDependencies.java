@@ -55,7 +55,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
     return RowExpressions.over(names, SessionContext.FOR_TEXTS, catalog.described(table));
   }
 
-  /// Makes an object a part of some columns, or of the whole table if there are none.
+  /// Adds an automatic dependency on the given columns, or on the whole table if there are none.
   private void partOf(ObjectAddress dependent, List<Integer> columns) {
     List<Integer> named = Lists.filter(columns, id -> id != 0);
     for (int id : named.isEmpty() ? List.of(0) : named) {

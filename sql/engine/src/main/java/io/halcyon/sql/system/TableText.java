@@ -15,20 +15,21 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// Parts of a table as the SQL that gives them to another one, for `CREATE TABLE … LIKE`.
+/// Deparses the parts of a table into SQL that recreates them in another table, for `CREATE TABLE …
+/// LIKE`.
 public final class TableText {
   private final TableDescriptor table;
   private final CatalogSnapshot catalog;
   private final Predicate<String> including;
 
-  /// @param including whether a kind of thing is wanted, by its word in upper case: `DEFAULTS`
+  /// @param including tests an upper-case `INCLUDING` keyword, such as `DEFAULTS`
   public TableText(TableDescriptor table, CatalogSnapshot catalog, Predicate<String> including) {
     this.table = table;
     this.catalog = catalog;
     this.including = including;
   }
 
-  /// Returns what stands between the parentheses of `CREATE TABLE`.
+  /// Returns the table elements for `CREATE TABLE`: columns and constraints.
   public List<String> elements() {
     List<String> elements = new ArrayList<>();
     SystemTexts.visible(table).forEach(column -> elements.add(column(column)));
@@ -47,9 +48,9 @@ public final class TableText {
     return elements;
   }
 
-  /// Returns the statements that follow the making of a table.
+  /// Returns the statements to run after `CREATE TABLE`: indexes and comments.
   ///
-  /// @param name of that table, as SQL
+  /// @param name the SQL name of the new table
   public List<String> following(String name) {
     List<String> statements = new ArrayList<>();
     for (IndexDescriptor index : indexes()) {
@@ -73,7 +74,7 @@ public final class TableText {
     return statements;
   }
 
-  /// Returns the columns that decide a row's shard; none unless the primary key is copied.
+  /// Returns the shard key columns; empty unless the primary key is copied.
   public List<String> distribution() {
     if (!table.hasPrimaryKey() || !including.test("INDEXES")) {
       return List.of();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A user's trigger as SQL. Immutable.
+/// Deparses a user-defined trigger into SQL. Immutable.
 record TriggerText(Relation table, TriggerDescriptor trigger) {
   static List<TriggerText> all(CatalogSnapshot catalog) {
     List<TriggerText> all = new ArrayList<>();
@@ -65,7 +65,7 @@ record TriggerText(Relation table, TriggerDescriptor trigger) {
                 ")"));
   }
 
-  /// Returns the statement that would make it.
+  /// Returns the `CREATE TRIGGER` statement.
   String definition(boolean brief, CatalogView reader) {
     String condition = condition(reader);
     return "CREATE %sTRIGGER %s %s %s ON %s %sFOR EACH %s %s%s"

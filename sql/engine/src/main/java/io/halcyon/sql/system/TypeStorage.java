@@ -15,7 +15,8 @@ final class TypeStorage {
 
   private TypeStorage() {}
 
-  /// Returns the recorded row of a type, or of a built-in one that is stored alike.
+  /// Returns the recorded `pg_type` row of a type, or that of a built-in type with the same
+  /// storage.
   private static SystemRow model(SqlType type) {
     SystemRow own = RecordedRows.find("pg_type", type.oid());
     if (own != null) {
@@ -33,7 +34,7 @@ final class TypeStorage {
     if (type.kind() == SqlType.Kind.ENUM) {
       FUNCTIONS.forEach((column, suffix) -> rows.set(column, function("enum" + suffix)));
     } else if (Extension.has(type) && !type.isArray() && type.category() != 'S') {
-      // Its binary form is not that of text.
+      // The type's binary format differs from that of text.
       FUNCTIONS.keySet().forEach(column -> rows.set(column, 0));
     }
   }

@@ -9,16 +9,16 @@ import io.halcyon.sql.context.SessionContext;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// What can be done to the rows of a relation.
+/// Describes the DML that a relation supports.
 ///
-/// @param columns the places of those that can be given values; null if nothing can be done
+/// @param columns the positions of the assignable columns; null if the relation supports no DML
 public record Updatable(@Nullable BitSet columns) {
-  // Of `pg_relation_is_updatable`.
+  // The bits of `pg_relation_is_updatable`.
   private static final int UPDATE = 4;
   private static final int INSERT = 8;
   private static final int DELETE = 16;
 
-  /// Finds it out of whatever has an OID.
+  /// Returns the updatability of the object with an OID, which need not be a relation.
   public static Updatable of(long oid, CatalogSnapshot catalog, SessionContext session) {
     return new Updatable(
         catalog.find((int) oid) instanceof Relation found
@@ -32,12 +32,12 @@ public record Updatable(@Nullable BitSet columns) {
     return columns != null && !columns.isEmpty();
   }
 
-  /// Returns whether a view's column can be given values.
+  /// Returns whether a view's column is assignable.
   public boolean takes(int place) {
     return columns != null && place >= 0 && columns.get(place);
   }
 
-  /// Returns it as `pg_relation_is_updatable` does.
+  /// Returns the supported commands as the bit mask of `pg_relation_is_updatable`.
   public int commands() {
     return (takesValues() ? UPDATE | INSERT : 0) | (columns == null ? 0 : DELETE);
   }
@@ -51,7 +51,7 @@ public record Updatable(@Nullable BitSet columns) {
         : 0;
   }
 
-  /// Returns whether some {@link #commands} make a column count as updatable.
+  /// Returns whether a {@link #commands} mask makes a column count as updatable.
   public static boolean updatesAndDeletes(int commands) {
     return (commands & UPDATE) != 0 && (commands & DELETE) != 0;
   }

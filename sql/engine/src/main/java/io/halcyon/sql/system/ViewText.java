@@ -26,16 +26,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The query of a view as it is shown: a text that makes the same view now, along the reader's
-/// search path. What is stored is as it was written; since then tables may have got other names and
-/// more columns. Serves one call.
+/// Deparses a view's query into text that would recreate the same view now, under the reader's
+/// search path. The stored text is as it was written; its tables may since have been renamed or
+/// gained columns. An instance serves one call.
 public final class ViewText implements Spelling {
   private final Relation view;
   private final Query query;
   private final SessionContext session;
   private final CatalogView reader;
   private final CatalogView inside;
-  // What was put in here is printed by the same printer, and must not be replaced again.
+  // Nodes that this class generated. The same printer visits them, and they must not be replaced
+  // again.
   private final Set<TableRef> settled = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private ViewText(Relation view, CatalogSnapshot catalog, SessionContext session) {
@@ -46,7 +47,7 @@ public final class ViewText implements Spelling {
     this.inside = reader.inside(view);
   }
 
-  /// Returns it as `pg_get_viewdef` does.
+  /// Returns the query as `pg_get_viewdef` does.
   public static String of(Relation view, CatalogSnapshot catalog, SessionContext session) {
     ViewText spelling = new ViewText(view, catalog, session).withoutStars();
     String text = Printer.print(spelling.query, spelling);
@@ -59,15 +60,15 @@ public final class ViewText implements Spelling {
     return " " + ExtensionSpelling.ofQuery(text, spelling.reader, session) + ";";
   }
 
-  /// Returns an expression that is a part of a view's query, likewise.
+  /// Deparses an expression in the context of a view's query.
   static String ofPart(
       String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
     return Printer.print(
         new Parser(ParserConfig.DEFAULT).expression(text), new ViewText(view, catalog, session));
   }
 
-  /// Spells the stars out if they would show later columns. A subquery in the place of the table
-  /// hides these too, but rows cannot be changed through it, nor grouped by their primary key.
+  /// Expands `*` if it would include columns added later. Replacing the table with a subquery also
+  /// hides them, but prevents DML through the view and grouping by the primary key.
   private ViewText withoutStars() {
     if (!laterColumnsMatter()) {
       return this;
@@ -80,12 +81,13 @@ public final class ViewText implements Spelling {
     return same ? new ViewText(view.saying(text), reader.snapshot(), session) : this;
   }
 
-  /// Returns whether the query by itself has the view's names for its columns.
+  /// Returns whether the query's own output columns have the view's column names.
   private boolean gives(List<String> names) {
     try {
       return names.equals(shown(QueryBinder.bind(query, inside, session).columns()));
     } catch (SqlError meansNothingToThisReader) {
-      // As when it names a sequence off his path. To give the names is never wrong.
+      // For example, the query names a sequence outside the reader's search path. Explicit column
+      // names are always safe.
       return false;
     }
   }
@@ -124,7 +126,7 @@ public final class ViewText implements Spelling {
         relation.sample());
   }
 
-  /// Returns whether columns that have come since would make a difference to the query.
+  /// Returns whether columns added after the view was created would change the query's meaning.
   private boolean laterColumnsMatter() {
     Relation seeingAll = view.finding(found -> new Relation.Found(found.id(), Integer.MAX_VALUE));
     return !ColumnsRead.same(
@@ -132,7 +134,7 @@ public final class ViewText implements Spelling {
         () -> QueryBinder.bind(query, reader.inside(seeingAll), session));
   }
 
-  /// Names the relations that are kept by their OIDs, which another database would not have.
+  /// Replaces stored relation OIDs with names, because another database would have different OIDs.
   @Override
   public @Nullable String insteadOf(Expression expression) {
     if (!(expression instanceof Expression.Cast(_, Expression.IntegerLiteral oid, var type)
@@ -150,7 +152,7 @@ public final class ViewText implements Spelling {
     if (parts.size() > 2 && namesSeveral(parts.get(parts.size() - 2))) {
       return parts;
     }
-    // The table may be in another schema by now.
+    // The table may have moved to another schema.
     return parts.subList(Math.max(0, parts.size() - 2), parts.size());
   }
 
@@ -166,7 +168,7 @@ public final class ViewText implements Spelling {
     return (Query) Parser.stored(text);
   }
 
-  /// Returns whether the query has tables of one name, which only their schemas tell apart.
+  /// Returns whether the query references same-named tables in different schemas.
   private boolean namesSeveral(String table) {
     String last = Relation.written(List.of(table));
     return view.names().entrySet().stream()

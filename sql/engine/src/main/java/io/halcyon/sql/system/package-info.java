@@ -1,5 +1,5 @@
-/// The system's own tables: `pg_catalog` and `information_schema`, computed from the catalog when
-/// they are read. Start with {@link io.halcyon.sql.system.SystemTables}.
+/// The system catalogs `pg_catalog` and `information_schema`, computed from the catalog when they
+/// are read. Start with {@link io.halcyon.sql.system.SystemTables}.
 @NullMarked
 package io.halcyon.sql.system;
 
