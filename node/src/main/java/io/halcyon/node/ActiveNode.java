@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One incarnation of a node in its cluster: from the moment it knows who it is until it is closed
-/// or declared down. A node that was declared down begins a new one.
+/// The running part of a node, from the moment the node knows its identity until it is closed. A
+/// node that is declared down rejoins as a new incarnation within the same object.
 ///
 /// Thread-safe. {@link #start} and {@link #close} block.
 final class ActiveNode implements AutoCloseable {
@@ -154,14 +154,14 @@ final class ActiveNode implements AutoCloseable {
     this.scrubber =
         new Scrubber(
             resources.config().scrub(),
-            // A replica that could not be opened has not been read either.
+            // A replica that could not be opened has not been scrubbed either.
             pace -> raft.scrub(pace) && repairs.outOfService().isEmpty(),
             () -> comparisons.compareLed(replicas.all()));
     this.duties = new Duties(this, resources);
     this.unsubscribe = view.listen(this::learn);
   }
 
-  /// Starts an incarnation: opens its replicas and begins to join, in the background.
+  /// Opens the node's replicas and starts joining the cluster in the background.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
 
@@ -221,15 +221,15 @@ final class ActiveNode implements AutoCloseable {
     }
   }
 
-  /// Begins again as a new incarnation. The log, the stores and the connections go on: they do not
-  /// depend on membership, only answers do.
+  /// Rejoins as a new incarnation. The logs, stores and connections stay open: only responses
+  /// depend on membership.
   private void declaredDown(Incarnation which) {
     resources.background().execute(() -> beginAgain(which));
   }
 
   private void beginAgain(Incarnation ended) {
     synchronized (this) {
-      // Several may notice that an incarnation has ended; one begins the next.
+      // Several threads may notice that an incarnation has ended; only one starts the next.
       if (closed || !identity.self().equals(ended)) {
         return;
       }
@@ -247,7 +247,8 @@ final class ActiveNode implements AutoCloseable {
     join();
   }
 
-  /// A cluster's creator sees to it that all first nodes have their place, after a crash too.
+  /// Invites the initial nodes that have not registered yet, so that bootstrap also completes after
+  /// a crash.
   private void inviteOthers() throws InterruptedException {
     ClusterState state = resources.view().current();
     boolean creating = state.getNodesList().stream().anyMatch(n -> n.getIncarnation() == 0);
@@ -300,8 +301,8 @@ final class ActiveNode implements AutoCloseable {
     return new ServingLease(lease, timestampLeases);
   }
 
-  /// The system shard's timestamps order nothing that clients see, so its leader needs no timestamp
-  /// lease.
+  /// Returns whether this node leads a data shard. The system shard's timestamps order nothing that
+  /// clients see, so its leader needs no timestamp lease.
   private boolean leadsData() {
     return replicas.all().stream()
         .anyMatch(replica -> replica.leaderTerm() != 0 && !replica.shard().equals(ShardId.SYSTEM));
@@ -363,7 +364,8 @@ final class ActiveNode implements AutoCloseable {
     return Optional.ofNullable(systemShard);
   }
 
-  /// Returns the duties of the system shard's leader; they fail with `NotLeader` elsewhere.
+  /// Returns the operations of the system shard's leader. They fail with `NotLeader` on other
+  /// nodes.
   SystemLeader systemLeader() {
     SystemLeader current = systemLeader;
     if (current == null) {
@@ -380,13 +382,13 @@ final class ActiveNode implements AutoCloseable {
     return systemLeaderCalls;
   }
 
-  /// Moves leadership of every shard to others; returns how many were moved.
+  /// Transfers the leadership of every shard to other nodes, and returns the number of transfers.
   int moveLeadersAway() {
     return duties.leadership().moveLeadersAway();
   }
 
-  /// Gives up the lease and says so, so that nobody waits for it to run out. The node serves no
-  /// more; {@link #close} follows.
+  /// Releases the node's leases and notifies the cluster, so that other nodes need not wait for
+  /// their expiry. The node stops serving; the caller then calls {@link #close}.
   void leave() throws InterruptedException {
     closed = true;
     lease.close();
@@ -394,7 +396,7 @@ final class ActiveNode implements AutoCloseable {
     Farewell.say(identity.self(), systemLeaderCalls, clock);
   }
 
-  /// Asks for the clocks that answers wait for.
+  /// Requests the clocks of the nodes that delay responses (C2).
   void exchangeClocks() {
     floor.remind();
     relay.askAround();
@@ -408,7 +410,7 @@ final class ActiveNode implements AutoCloseable {
     unsubscribe.run();
     feed.close();
     duties.close();
-    // Closing one log takes about a second, so all at once.
+    // Closing one log takes about a second, so all are closed in parallel.
     try (ExecutorService closing = Executors.newVirtualThreadPerTaskExecutor()) {
       replicas.all().forEach(replica -> closing.execute(replica::close));
     }
@@ -416,7 +418,7 @@ final class ActiveNode implements AutoCloseable {
     peers.close();
   }
 
-  /// What peers tell about their clocks.
+  /// Exchanges clock readings and grantor reports between the floor and the peer transport.
   private final class News implements PeerListener, FloorKeeper.News {
     @Override
     public void ask(Set<NodeId> lagging, long timestamp) {
@@ -444,7 +446,7 @@ final class ActiveNode implements AutoCloseable {
     }
   }
 
-  /// What opening and dropping a replica means to the rest of the node.
+  /// Updates the rest of the node when a replica is opened or deleted.
   private final class Around implements Holdings.Surroundings {
     private final HeldKeys held = HeldKeys.ofHeap();
 
@@ -490,7 +492,7 @@ final class ActiveNode implements AutoCloseable {
     }
   }
 
-  /// What replicas tell.
+  /// Handles the events of this node's replicas.
   private final class Events implements Replica.Listener {
     @Override
     public ClusterState cluster() {
@@ -533,7 +535,7 @@ final class ActiveNode implements AutoCloseable {
     @Override
     public void ledBy(ShardId shard, NodeId leader) {
       if (shard.equals(ShardId.SYSTEM)) {
-        // The lease may have run out while nobody granted it.
+        // The liveness lease may have expired while the system shard had no leader.
         systemLeaderCalls.ledBy(leader);
         resources.background().execute(lease::renew);
       } else if (leader.equals(identity.node())) {
@@ -575,8 +577,8 @@ final class ActiveNode implements AutoCloseable {
       try {
         systemShard().flatMap(SystemShard::applied).ifPresent(resources.view()::offer);
       } catch (HalcyonException e) {
-        // The replica is opening or has stopped. The state comes once it is open, or with the
-        // lease.
+        // The replica is opening or has stopped. The state arrives once it is open, or with the
+        // next lease renewal.
         log.atDebug().addKeyValue("failure", e.failure().message()).log("cluster state not read");
       }
     }

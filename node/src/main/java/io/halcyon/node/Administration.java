@@ -44,8 +44,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
-/// What an operator asks of this node. Changes of the cluster's state work at the system shard's
-/// leader; elsewhere they fail with `NotLeader`. Thread-safe; calls block.
+/// Executes an operator's requests on this node. Changes to the cluster state succeed only at the
+/// system shard's leader, and fail with `NotLeader` elsewhere. Thread-safe; calls block.
 final class Administration implements AdminService.Host {
   private static final int TRANSFER_SECONDS = 5;
   private static final int HELD_BACK_MAX = 100;
@@ -84,7 +84,7 @@ final class Administration implements AdminService.Host {
     active.autoSharder().heldBack().stream().limit(HELD_BACK_MAX).forEach(response::addHeldBack);
   }
 
-  /// Includes the replicas that are closed because they have failed.
+  /// Returns the status of each replica, including those that are closed after a failure.
   private List<ReplicaStatus> statuses(ActiveNode active, Optional<Ring> ring) {
     ReplicaHealth health = active.repairs().health();
     Map<ShardId, ReplicaStatus.Builder> statuses = new TreeMap<>();
@@ -117,7 +117,7 @@ final class Administration implements AdminService.Host {
     try {
       storeBytes = replica.store().stats().sstBytes();
     } catch (HalcyonException e) {
-      // The store has just failed or is being swapped, which must not hide the other replicas.
+      // The store has just failed or is being replaced. That must not hide the other replicas.
       return stopped().setProblem(e.failure().message());
     }
     LogStatus status = replica.status();
@@ -217,7 +217,7 @@ final class Administration implements AdminService.Host {
 
   @Override
   public int finalizeUpgrade() {
-    // Checked here, because the command and the router that it calls may be the old ones.
+    // Checked on the node, because the command and its router may still run the old release.
     RouterList routers = node.routers();
     return Levels.of(current().systemLeader().change(before -> finalized(before, routers)));
   }

@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// stores/split/partial-s7/   being written; discarded by the next attempt
-/// stores/split/s7/           whole; renamed to stores/s7 when the replica first opens
+/// stores/split/s7/           complete; renamed to stores/s7 when the replica first opens
 /// ```
 ///
 /// Such a checkpoint is only data. The cluster state alone decides whether the node has a replica,
-/// so replaying an old split entry cannot bring back one that was moved away.
+/// so replaying an old split entry cannot bring back a replica that was moved away.
 ///
 /// Thread-safe; calls block.
 final class ChildStores {
@@ -53,8 +53,8 @@ final class ChildStores {
   }
 
   /// Writes the child's checkpoint if the store is at a split entry; see
-  /// `Replica.Listener.storeReached`. The store does not advance until this succeeds, so a crash or
-  /// a full disk leads here again.
+  /// `Replica.Listener.storeReached`. The store does not advance until this succeeds, so the call
+  /// is repeated after a crash or a full disk.
   void reached(ShardId parent, ShardStore store, long epoch) {
     store.splits().child().ifPresent(child -> write(store, child));
     passedEpochs.put(parent, epoch);
@@ -87,8 +87,8 @@ final class ChildStores {
   }
 
   /// Returns whether a shard must not be opened yet, because the local replica of its parent has
-  /// yet to reach the split. One that passes the split by snapshot leaves no checkpoint; the child
-  /// then opens empty and gets a snapshot too.
+  /// not reached the split. A parent that passes the split by snapshot leaves no checkpoint; the
+  /// child then opens empty and gets a snapshot too.
   boolean awaitsParent(ShardRecord shard) {
     ShardId child = new ShardId(shard.getId());
     ShardId parent = new ShardId(shard.getSplitFrom());
@@ -99,7 +99,7 @@ final class ChildStores {
         && !hasCheckpoint(child);
   }
 
-  /// Makes a shard's checkpoint its store, if it has a checkpoint and has never been opened.
+  /// Installs a shard's checkpoint as its store, if it has a checkpoint and has never been opened.
   synchronized void install(ShardId child, Path store, RatisHost raft) {
     try {
       if (hasCheckpoint(child) && !StrictFiles.exists(store) && needed(child)) {

@@ -41,15 +41,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node does from time to time: renewing its lease, reminding the floor, declaring nodes
-/// down (the system shard's leader), expiring and collecting versions, sweeping intents, balancing
-/// leaders.
+/// Schedules a node's periodic tasks, such as renewing its leases, re-requesting clocks for the
+/// floor, declaring nodes down (at the system shard's leader), TTL expiry, MVCC garbage collection,
+/// sweeping intents and balancing leaders.
 ///
-/// The timer only starts the tasks; they run on background threads, each at most once at a time.
+/// The timer only starts the tasks that may block. They run on background threads and, except for
+/// lease renewals, never overlap with themselves.
 final class Duties implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Duties.class);
 
-  /// For a question that was lost with its connection.
+  /// The interval for repeating a clock request, which can be lost with its connection.
   private static final Duration REMIND = Duration.ofMillis(100);
 
   private static final int REMINDERS_PER_LOOK = 5;
@@ -73,7 +74,7 @@ final class Duties implements AutoCloseable {
   private final LoadBalancer loadBalancer;
   private final AutoSharder autoSharder;
   private @Nullable ScheduledFuture<?> renewal;
-  private long reminders; // owned by the timer
+  private long reminders; // owned by the timer thread
   private boolean closed;
 
   Duties(ActiveNode node, NodeResources resources) {
@@ -128,7 +129,7 @@ final class Duties implements AutoCloseable {
     return leadership;
   }
 
-  /// The cluster's state as the system shard's leader has it.
+  /// Reads and changes the cluster state through the local replica of the system shard.
   private final class SystemRecords implements Placer.Records, AutoSharder.Host {
     @Override
     public long term() {
@@ -154,7 +155,7 @@ final class Duties implements AutoCloseable {
     }
   }
 
-  /// Begins the duties; each sees for itself whether there is something to do.
+  /// Schedules the tasks. Each task checks for itself whether it has work.
   synchronized void start() {
     renewWithTheOthers();
     Runnable declaring = alone(() -> leadsSystem() && leasesNeedALook(), this::declareDown);
@@ -195,13 +196,14 @@ final class Duties implements AutoCloseable {
     alone(PLACE, this::leadsSystem, autoSharder::round);
   }
 
-  /// Renews the lease when the others do, by clocks that agree more or less: then one entry of the
-  /// system shard serves all. A clock that is wrong costs an entry and nothing else.
+  /// Renews the liveness lease at multiples of the renewal interval. All nodes then renew at about
+  /// the same time, and share one entry of the system shard. A wrong clock only costs an extra
+  /// entry.
   private synchronized void renewWithTheOthers() {
     if (closed) {
       return;
     }
-    // Renewals may overlap: one that hangs must not cost the lease.
+    // Renewals may overlap: a renewal that hangs must not cost the lease.
     resources.background().execute(node.lease()::renew);
     long period = resources.config().liveness().renewEvery().toMillis();
     long wait = period - Math.floorMod(resources.clock().physical().millis(), period);
@@ -219,7 +221,7 @@ final class Duties implements AutoCloseable {
     alone(period, () -> true, task);
   }
 
-  /// @param needed asked by the timer, so that nothing is started in vain; must be cheap
+  /// @param needed checked on the timer thread, so that no idle task is started; must be cheap
   private void alone(Duration period, BooleanSupplier needed, Runnable task) {
     each(period, alone(needed, task));
   }
@@ -239,7 +241,7 @@ final class Duties implements AutoCloseable {
     } catch (HalcyonException e) {
       log.atDebug().addKeyValue("failure", e.failure().message()).log("duty postponed");
     } catch (RuntimeException e) {
-      // The outermost loop of a duty: a bug must not end it for good.
+      // The task's outermost handler: a bug must not cancel its later runs.
       log.atError().setCause(e).log("duty failed");
     } finally {
       running.set(false);
@@ -251,7 +253,8 @@ final class Duties implements AutoCloseable {
     return system != null && system.leading();
   }
 
-  /// Beside leases that run out, there are new members and the pace of all to be looked at.
+  /// Returns true when a lease is overdue, and periodically to check for new members and slow
+  /// nodes.
   private boolean leasesNeedALook() {
     return ++reminders % REMINDERS_PER_LOOK == 0 || node.leaseOverdue();
   }
@@ -268,8 +271,8 @@ final class Duties implements AutoCloseable {
     node.systemLeader().judgePace();
   }
 
-  /// A process that was killed has closed its connections. One that stops being heard is silent
-  /// before its lease has run out.
+  /// Classifies a member for lease expiry. A killed process has closed its connections. A member
+  /// that stops sending counts as silent before its lease expires.
   private Vitality vitality(Incarnation member) {
     if (!member.node().equals(node.identity().node())
         && node.transport().connected(member.node()).isEmpty()) {
@@ -285,7 +288,8 @@ final class Duties implements AutoCloseable {
     ReplicaConfig config = resources.config().replica();
     long now = resources.clock().physical().millis();
     long wanted = HlcTimestamp.packMillis(now - config.gcWindow().toMillis());
-    // News comes with the lease: a node that has none may not know of all holds.
+    // The cluster state arrives with lease renewals, so a node without a liveness lease may not
+    // know all protected timestamps.
     boolean informed = node.lease().valid();
     ClusterState state = resources.view().current();
     long unheld =
@@ -302,7 +306,7 @@ final class Duties implements AutoCloseable {
           .store()
           .collectGarbage(
               horizon,
-              // Twice the window: an id is refused long before its outcome is forgotten.
+              // Twice the window: a request id is rejected long before its outcome is dropped.
               Math.min(protectedFrom, now - 2 * config.retryWindow().toMillis()));
       forget(replica, Math.min(protectedFrom, now - config.retryWindow().toMillis()));
     }
@@ -330,21 +334,21 @@ final class Duties implements AutoCloseable {
     }
   }
 
-  /// Once transactions have set the mark of what is forgotten, outcomes are dropped by it; while
-  /// none take part, nobody else moves it.
+  /// Advances the deduplication horizon. Once transactions have set the horizon, outcomes are
+  /// dropped only below it, and nothing else advances it while the shard is in plain mode.
   private static void forget(Replica replica, long beforeMillis) {
     long mark = replica.store().forgottenBeforeMillis();
     if (replica.leading()
         && !replica.hostsTransactions()
         && mark > 0
         && beforeMillis - mark > FORGET_STEP_MILLIS) {
-      // The next round sees whether it was committed.
+      // The next run checks whether the entry was committed.
       var _ = replica.own().forget(beforeMillis);
     }
   }
 
-  /// The cluster's state has changed: a move goes on, and a slow node hands its shards over,
-  /// without waiting for their next turn.
+  /// Runs the tasks that depend on the cluster state without waiting for their next period, so that
+  /// a move continues and a slow node transfers its leaders at once.
   void stateChanged() {
     placing.run();
     splitting.run();

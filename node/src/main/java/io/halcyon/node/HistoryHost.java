@@ -16,7 +16,7 @@ import io.halcyon.proto.v1.ClusterState;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// This node's part in protecting and erasing history. Thread-safe; calls block.
+/// Serves this node's part in protecting and erasing MVCC history. Thread-safe; calls block.
 final class HistoryHost implements NodeHistoryService.Host {
   private final Node node;
   private final Supplier<ActiveNode> active;

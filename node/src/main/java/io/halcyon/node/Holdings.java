@@ -25,14 +25,14 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which replicas this node holds: opens those that the cluster's state gives it, and deletes those
-/// that it gives to others.
+/// Reconciles this node's replicas with the cluster state: opens the replicas that are assigned to
+/// the node, and deletes those that are assigned elsewhere.
 ///
 /// Thread-safe; calls block.
 final class Holdings {
   private static final Logger log = LoggerFactory.getLogger(Holdings.class);
 
-  /// What else has to do with a replica.
+  /// Supplies a replica's dependencies, and is notified when a replica is opened or deleted.
   interface Surroundings {
     Serving serving();
 
@@ -40,13 +40,13 @@ final class Holdings {
 
     Repairs repairs();
 
-    /// The replica is about to be started.
+    /// Called before the replica is started.
     void opening(Replica replica);
 
-    /// The replica serves.
+    /// Called once the replica is open.
     void opened(Replica replica);
 
-    /// The replica is gone.
+    /// Called when the replica is being deleted.
     void dropped(ShardId shard);
   }
 
@@ -75,12 +75,12 @@ final class Holdings {
     return children;
   }
 
-  /// Opens what the state gives this node, as far as it is not being repaired.
+  /// Opens the replicas that the state assigns to this node, except those under repair.
   synchronized void open(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
 
-      // One that was about to gain a replica goes on where it was stopped.
+      // A node that was receiving a replica before its restart resumes the move.
       boolean gaining = gains(shard) && resources.directory().hasHeld(id);
       if ((hosts(shard).contains(self) || gaining)
           && !children.awaitsParent(shard)
@@ -90,20 +90,19 @@ final class Holdings {
     }
   }
 
-  /// Opens a replica that was closed because it had failed.
+  /// Reopens a replica that was closed after a failure.
   synchronized void reopen(ShardId shard) {
     resources.view().shard(shard).ifPresent(record -> open(shard, voters(record)));
   }
 
-  /// Returns with which voters this node opens its replica of a shard; none if it is to be a
-  /// learner.
+  /// Returns the voters with which this node opens its replica of a shard; empty for a learner.
   private List<NodeId> voters(ShardRecord shard) {
     List<NodeId> hosts = hosts(shard);
     return hosts.contains(self) ? hosts : List.of();
   }
 
-  /// Saves a state, and opens and deletes replicas as it says. Waits for a disk that refuses until
-  /// there is a later state.
+  /// Saves a cluster state, then opens and deletes replicas to match it. Retries after disk errors
+  /// until a newer state arrives.
   void follow(ClusterState state, BooleanSupplier closed) {
     var _ =
         resources
@@ -120,8 +119,8 @@ final class Holdings {
                 });
   }
 
-  /// Opens this node's replicas of shards that have been founded since; other nodes do the same,
-  /// and the replicas elect a leader.
+  /// Opens this node's replicas of newly created shards. The other nodes do the same, and the
+  /// replicas elect a leader.
   private synchronized void openNew(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
@@ -134,7 +133,7 @@ final class Holdings {
         open(id, hosts(shard));
         Replica parent = shard.getSplitFrom() == 0 ? null : replicas.find(shard.getSplitFrom());
         if (parent != null && parent.leading()) {
-          // This node has a timestamp lease already.
+          // As the parent's leader, this node already has a timestamp lease.
           raft.campaign(id);
         }
       }
@@ -149,7 +148,7 @@ final class Holdings {
     return shard.hasMove() && shard.getMove().getTo() == self.value();
   }
 
-  /// Returns whether the state gives this node a replica of a shard, now or soon.
+  /// Returns whether the state assigns a replica of a shard to this node, or moves one to it.
   boolean wanted(ShardId shard) {
     return resources.view().shard(shard).filter(this::wanted).isPresent();
   }
@@ -164,14 +163,14 @@ final class Holdings {
         .anyMatch(this::wanted);
   }
 
-  /// Opens an empty replica that is on its way to this node; does nothing if it is open.
+  /// Opens an empty replica that is moving to this node. Does nothing if it is open.
   ///
-  /// @throws HalcyonException with `Unavailable` if this node has not heard of it, or the replica
-  ///   cannot be opened
+  /// @throws HalcyonException with `Unavailable` if this node's cluster state does not show the
+  ///     move yet, or the replica cannot be opened
   synchronized void prepare(ShardId shard) {
     Replica left = replicas.find(shard.value());
     if (left != null && Removals.certain(shard).equals(left.problem())) {
-      // The shard has come back before this node saw a state without it.
+      // The shard has moved back before this node saw a state without it.
       drop(shard);
     } else if (left != null && left.problem() == null) {
       return;
@@ -191,9 +190,9 @@ final class Holdings {
     }
   }
 
-  /// Opens this node's replica of a shard unless it is open; a failure is reported, not thrown.
+  /// Opens this node's replica of a shard unless it is open. A failure is reported, not thrown.
   ///
-  /// @param hosts the voters of a new shard; empty for a replica that waits to be a learner
+  /// @param hosts the voters of a new shard; empty for a replica that will join as a learner
   synchronized void open(ShardId shard, List<NodeId> hosts) {
     if (replicas.find(shard.value()) != null || lacksLabels(shard)) {
       return;
@@ -224,7 +223,7 @@ final class Holdings {
     around.opened(replica);
   }
 
-  /// The cluster may assign a replica by the labels of the node's previous start.
+  /// Returns whether the replica was assigned by labels that the node had only before its restart.
   private boolean lacksLabels(ShardId shard) {
     return resources
         .view()
@@ -237,7 +236,8 @@ final class Holdings {
 
   private void start(Replica replica, List<NodeId> hosts) {
     ShardId shard = replica.shard();
-    // By an older state the next start would delete the replica, whatever it has confirmed.
+    // With an older state on disk, the next start would delete the replica even if it has
+    // acknowledged entries.
     resources.directory().saveState(resources.view().current());
     Path store = resources.directory().stores().resolve(shard.toString());
     children.install(shard, store, raft);
@@ -250,11 +250,11 @@ final class Holdings {
     }
   }
 
-  /// Deletes the replicas that the cluster's state has given to others. Their groups have changed
-  /// before the state has, so none of them is a member any more.
+  /// Deletes the replicas that the cluster state assigns to other nodes. A Raft group changes
+  /// before the state does, so none of these replicas is still a member.
   ///
-  /// @param saved a state that is on disk. With an older one the next start would open the replica
-  ///   again, as a voter that has forgotten its log
+  /// @param saved a state that is on disk. With an older one, the next start would reopen the
+  ///     replica as a voter that has lost its log
   private synchronized void dropUnwanted(ClusterState saved) {
     for (ShardId shard : resources.directory().held()) {
       if (!wanted(shard) && !wanted(saved, shard)) {
@@ -263,7 +263,8 @@ final class Holdings {
     }
   }
 
-  /// The evidence of earlier damage must not outlast a pinned replica.
+  /// Returns whether the shard may be pinned by a placement rule. Damaged copies that were kept as
+  /// evidence must not outlast a pinned replica.
   private boolean mayBePinned(ShardId shard) {
     return resources
         .view()
@@ -292,7 +293,7 @@ final class Holdings {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete what is left of " + shard, e);
     }
-    // Last: until then the next start would find something to drop.
+    // Last, so that the next start finishes an interrupted deletion.
     resources.directory().forget(shard);
     log.atInfo().addKeyValue("shard", shard).log("replica deleted: it has moved to another node");
   }

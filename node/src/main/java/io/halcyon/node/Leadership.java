@@ -30,27 +30,27 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands the shards that this node leads to others: for balance, before it ends, and when it is
-/// slow or its disk hangs. Thread-safe.
+/// Transfers the leadership of this node's shards to other nodes: for balance, before shutdown, and
+/// when the node is slow or its disk hangs. Thread-safe.
 final class Leadership {
   private static final Logger log = LoggerFactory.getLogger(Leadership.class);
 
   private static final long TRANSFER_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Balance is no reason to disturb a shard that has just got a leader.
+  /// Balancing leaves a newly elected leader alone for this long.
   private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// Below cluster version 12 a transfer loses locks, so balancing waits this long for a moment
   /// without any.
   private static final long LOCKS_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /// Covers saving the locks; Raft gives up its own part sooner.
+  /// Includes the time to save the locks; Raft's own transfer times out sooner.
   private static final long HANDOVER_SECONDS = 20;
 
-  /// A follower that misses more entries than this would take too long to take over.
+  /// A follower that lags by more entries than this would take too long to take over.
   private static final long LAG_ENTRIES_MAX = 1_000;
 
-  /// Since when something has held for a shard that is led here, in one term.
+  /// The time since which a condition has held for a shard that this node leads, within one term.
   private record Lead(long term, long sinceNanos) {}
 
   private final ActiveNode node;
@@ -67,8 +67,8 @@ final class Leadership {
     this.steps = new ReplicaSteps(resources.view(), resources.peers());
   }
 
-  /// Installs the first ownership of a new cluster's or placement group's shard (rule R1). What a
-  /// shard owns later comes by movement only.
+  /// Installs the first ownership record of a shard of a new cluster or placement group (rule R1).
+  /// Later ownership changes come only from token moves and splits.
   void installOwnership(ShardId shard) {
     Replica replica = node.replicas().find(shard.value());
     if (replica == null || !replica.leading() || replica.ownedEpoch() != 0) {
@@ -78,16 +78,16 @@ final class Leadership {
     boolean first =
         state.getRing().getShardsList().contains(shard.value())
             && resources.view().shard(shard).filter(s -> s.getOwnedEpoch() == 0).isPresent();
-    // Readers of all shards have read up to this timestamp without the shard of a new group.
+    // Reads of all shards have run up to this timestamp without the new group's shard.
     long minHlc = rule(shard).getMinHlc();
     if (first && (minHlc == 0 || resources.clock().merge(minHlc))) {
-      // Others may have changed since. The next round sees whether it was committed.
+      // Other shards may have changed since. The next run checks whether the entry was committed.
       var _ = replica.own().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
     }
   }
 
-  /// Looks for logs that do not get to the disk, and hands their shards over
-  /// (docs/internals/raft-and-ratis.md#disk-faults). Is called every {@link Stalls#LOOK}.
+  /// Detects logs whose writes do not reach the disk, and transfers the leadership of their shards
+  /// (docs/internals/raft-and-ratis.md#disk-faults). Called every {@link Stalls#LOOK}.
   void escapeStalls() {
     Map<ShardId, Long> unsynced = new HashMap<>();
     node.replicas()
@@ -102,7 +102,7 @@ final class Leadership {
     }
   }
 
-  /// Without success the next look tries again.
+  /// Resigns in favor of another voter. After a failure, the next check retries.
   private static void escape(Replica replica, NodeId heir) {
     var _ =
         replica
@@ -114,17 +114,17 @@ final class Leadership {
                     .log("the log does not get to the disk: handing the shard over"));
   }
 
-  /// Returns for how long a log has been waiting for the disk; zero if none has.
+  /// Returns the longest time that a log has been waiting for the disk; zero if none is waiting.
   Duration stalledFor() {
     return stalls.longest();
   }
 
-  /// Hands leadership to the preferred leader: the first replica whose node is up, not draining and
-  /// not slow, in the leader zone if there is such a replica.
+  /// Transfers leadership to the preferred leader: the first replica whose node is up, not draining
+  /// and not slow, in the leader zone if there is such a replica.
   void balance() {
     for (Replica replica : node.replicas().all()) {
       if (replica.distrusted()) {
-        // Only a new term makes its log certain again; whoever can take it over may.
+        // Only a new term settles the uncertain log, so any reachable replica may take over.
         otherHosts(replica.shard()).stream()
             .filter(this::reachable)
             .findAny()
@@ -146,7 +146,7 @@ final class Leadership {
     }
   }
 
-  /// Returns whether the shard must be led elsewhere, whatever that costs.
+  /// Returns whether leadership must move to another node, whatever the cost.
   private boolean mustLeave(Replica replica) {
     NodeId self = node.identity().node();
     return resources.view().node(self).filter(n -> !shouldLead(n)).isPresent()
@@ -157,14 +157,16 @@ final class Leadership {
     return replica.wouldLoseLocks() && nanosSinceFirst(deferrals, replica) < LOCKS_PATIENCE_NANOS;
   }
 
-  /// Returns whether the shard is new or has been led here for a while, and can be spared.
+  /// Returns whether balancing may move the leader: the shard is new or has been led here for a
+  /// while, and no token move needs its leader.
   private boolean settled(Replica replica) {
-    // The system shard is no load, and all leases hang on it: not for a node that has just started.
+    // The system shard adds little load, and all liveness leases depend on it. It must not move to
+    // a node that has just started.
     if (replica.shard().equals(ShardId.SYSTEM)
         || TokenMover.needsLeader(resources.view().current(), replica.shard())) {
       return false;
     }
-    // A new shard goes to its preferred leader before it has clients.
+    // A new shard moves to its preferred leader before it has clients.
     return replica.leaderTerm() == 1 || nanosSinceFirst(leads, replica) >= SETTLED_NANOS;
   }
 
@@ -180,9 +182,9 @@ final class Leadership {
     return now - lead.sinceNanos();
   }
 
-  /// Returns whether the process that is connected is the one that the cluster takes to be active:
-  /// handing a shard to a dead node, or to one that has yet to join, costs seconds without a
-  /// leader. A process that joined again is connected under its first incarnation, not a later one.
+  /// Returns whether the connected process is the one that the cluster considers active. A transfer
+  /// to a dead node, or to one that has not joined yet, costs seconds without a leader. A process
+  /// that has rejoined stays connected under its first incarnation.
   private boolean reachable(NodeId target) {
     return node.transport()
         .connected(target)
@@ -191,7 +193,8 @@ final class Leadership {
         .isPresent();
   }
 
-  /// One whose disk hangs may miss few entries, but has confirmed none in this term.
+  /// Returns whether the target's log is nearly current. A follower whose disk hangs may lag by few
+  /// entries, but has acknowledged none in this term.
   private static boolean caughtUp(Replica replica, NodeId target) {
     LogStatus status = replica.status();
     return status.membership().followers().stream()
@@ -237,7 +240,8 @@ final class Leadership {
         && !host.getDecommissioning();
   }
 
-  /// Returns whether a replica is about to be taken away from a node, as its successor votes.
+  /// Returns whether a node's replica is about to be removed: its replacement, if any, already
+  /// votes.
   private static boolean loses(ShardRecord shard, NodeId host) {
     return shard.hasMove()
         && shard.getMove().getFrom() == host.value()
@@ -264,8 +268,8 @@ final class Leadership {
                     .log("leadership transferred"));
   }
 
-  /// Moves leadership of every shard to some other replica's node and waits for it, bounded;
-  /// returns how many were moved.
+  /// Transfers the leadership of every shard to another node, and waits with a timeout. Returns the
+  /// number of transfers.
   int moveLeadersAway() {
     List<Future<Boolean>> moves =
         node.replicas().all().stream()
@@ -286,8 +290,8 @@ final class Leadership {
     return moved;
   }
 
-  /// Saves the locks of the shards that a stopping node still leads, and grants no more: a transfer
-  /// may have failed, or another node may hand a shard over at the last moment.
+  /// Saves the locks of the shards that a stopping node still leads, and stops granting locks. A
+  /// transfer may have failed, or another node may transfer a shard here at the last moment.
   static void retire(ReplicaSet replicas)
       throws InterruptedException, ExecutionException, TimeoutException {
     for (Future<Void> saved : replicas.all().stream().map(Replica::retire).toList()) {

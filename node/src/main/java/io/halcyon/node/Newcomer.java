@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets a node that has none an id from a running cluster, and makes it durable before it is used.
+/// Obtains an id for a new node from a running cluster, and persists it before it is used.
 record Newcomer(
     NodeConfig config,
     NodeDirectory directory,
@@ -29,10 +29,10 @@ record Newcomer(
   private static final Logger log = LoggerFactory.getLogger(Newcomer.class);
   private static final long PAUSE_MILLIS = 300;
 
-  /// Registers, again and again until it succeeds, or until the cluster's creator invites this
-  /// node.
+  /// Retries the registration until it succeeds, or until the cluster's creator invites this node.
   ///
-  /// @throws IOException if it is refused for good, or the directory cannot be written
+  /// @throws IOException if the cluster rejects the node permanently, or the directory cannot be
+  ///     written
   NodeIdentity register() throws IOException, InterruptedException {
     SystemLeaderCalls calls =
         new SystemLeaderCalls(peers, new ClusterView(), config.membership().join());

@@ -61,16 +61,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node: the process (or, embedded, the object) that hosts replicas. Finds or founds its cluster
-/// in the background, serves until it is closed, and joins again by itself when it was declared
-/// down.
+/// A node: the process (or, when embedded, the object) that hosts replicas. It finds or bootstraps
+/// its cluster in the background, serves until it is closed, and rejoins automatically after it is
+/// declared down.
 ///
-/// Thread-safe. {@link #start} returns when the servers listen; {@link #active} tells when the node
-/// takes part.
+/// Thread-safe. {@link #start} returns once the servers listen; {@link #active} returns true once
+/// the node has joined.
 public final class Node implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Node.class);
 
-  /// How long a node that has failed may take to close before the failure is told anyway.
+  /// How long a failed node may take to close before the failure is reported anyway.
   private static final Duration FAILED_CLOSE_MAX = Duration.ofSeconds(10);
 
   private final NodeConfig config;
@@ -104,14 +104,14 @@ public final class Node implements AutoCloseable {
   private volatile boolean closed;
   private volatile boolean hasBeenReady;
 
-  /// Threads of the node that are not event loops.
+  /// The node's thread pools, other than the event loops.
   private record Pools(
       ExecutorService evaluation,
       ExecutorService scans,
       ExecutorService background,
       ScheduledExecutorService shardTimers,
       ScheduledExecutorService timer) {
-    /// Scans wait for the disk, but more threads would take the processors from short requests.
+    /// Scans wait for the disk, but more threads would take CPU from short requests.
     private static final int SCAN_THREADS_PER_CORE = 2;
 
     static Pools start() {
@@ -143,8 +143,8 @@ public final class Node implements AutoCloseable {
   private Node(NodeConfig config, PhysicalClock machine, ChannelFactory<NioSocketChannel> sockets)
       throws IOException {
     this.config = config;
-    // Ratis wants it in the middle of its first replica's start, and refuses appends until it has
-    // it.
+    // Ratis needs the MBean server while it starts its first replica, and rejects appends until the
+    // server exists.
     pools.background().execute(ManagementFactory::getPlatformMBeanServer);
     this.directory = NodeDirectory.open(config.data());
     this.clocks = new NodeClock(machine, config.clock(), directory);
@@ -176,7 +176,7 @@ public final class Node implements AutoCloseable {
     process.register(metrics::gauge, tls, machine);
     this.sampler = new MetricSampler(process, physical, _ -> {});
     NodeServices services = new NodeServices(this, directory);
-    // Routers decide what is sampled.
+    // Routers make the sampling decision.
     this.tracing =
         Tracing.open(
             config.traceEndpoint(),
@@ -260,7 +260,8 @@ public final class Node implements AutoCloseable {
     pools.background().execute(this::keepBoundAhead);
   }
 
-  /// Without its clock a node can send nothing, and whatever reads it fails half done.
+  /// Extends the persisted HLC bound. A failure is fatal: without its clock the node can send
+  /// nothing, and any operation that reads the clock fails partway.
   private void keepBoundAhead() {
     try {
       clocks.keepBoundAhead();
@@ -269,21 +270,23 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /// Closes the node and tells {@link #whenClosed} why; whoever runs it decides whether to exit.
+  /// Closes the node and reports the cause through {@link #whenClosed}. The owner of the node
+  /// decides whether to exit.
   private void cannotTakePart(Exception e) {
     if (!closed && failure.compareAndSet(null, e)) {
       log.atError()
           .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
           .setCause(e)
           .log("the node cannot take part; correct this and start it again");
-      // Not on the node's own threads, which closing ends; and what has failed may never close.
+      // Uses a new thread, because closing stops the node's own threads. The timeout covers a
+      // failed component that never closes.
       Thread.ofPlatform().daemon().name("halcyon-failed-node").start(this::close);
       CompletableFuture.delayedExecutor(FAILED_CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
           .execute(() -> closedSignal.completeExceptionally(e));
     }
   }
 
-  /// Finds out who the node is, then begins to take part.
+  /// Determines the node's identity, then starts joining the cluster.
   private void takePart() {
     try {
       NodeIdentity identity = directory.nextStart(findIdentity());
@@ -300,19 +303,20 @@ public final class Node implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      // The outermost loop of this thread: without it the node would idle and look healthy.
+      // This thread's outermost handler: without it the node would stay idle and look healthy.
       cannotTakePart(e);
     }
   }
 
-  /// Returns who the node is, once its clock may be used.
+  /// Returns the node's identity, once its clock is safe to use.
   private NodeIdentity findIdentity() throws IOException, InterruptedException {
     NodeIdentity identity = directory.identity().orElse(null);
     if (identity == null) {
       identity = bootstrap.find().identity();
     }
     known = identity;
-    // Not in the view yet: routers that asked this node would take it for the latest.
+    // Not published in the view yet: routers that contact this node would take it for the latest
+    // state.
     saved = directory.state().orElse(saved);
     book.learn(saved);
     clockWatch.start();
@@ -324,7 +328,7 @@ public final class Node implements AutoCloseable {
     return identity;
   }
 
-  /// The node as the watch of its clock sees it.
+  /// Exposes the node to its {@link ClockWatch}.
   private final class ClockHost implements ClockWatch.Host {
     @Override
     public ClusterState state() {
@@ -348,7 +352,7 @@ public final class Node implements AutoCloseable {
       return addresses.rpc();
     }
 
-    /// A node whose time differs from the cluster's gets no lease.
+    /// A node whose time differs from the cluster's gets no liveness lease.
     @Override
     public boolean wantsRoutineChecks() {
       return !active();
@@ -360,13 +364,13 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /// Returns the node's identity, also before it takes part; empty while it has none.
+  /// Returns the node's identity, even before it has joined; empty while it has none.
   Optional<NodeIdentity> identity() throws IOException {
     NodeIdentity identity = known;
     return identity == null ? directory.identity() : Optional.of(identity);
   }
 
-  /// Returns what is wrong with the node's clock, as operators are told it.
+  /// Returns the node's clock problem, if any, in the form shown to operators.
   Optional<ClockStatus> clockStatus() {
     return Optional.ofNullable(known)
         .flatMap(identity ->
@@ -480,9 +484,9 @@ public final class Node implements AutoCloseable {
     return reason;
   }
 
-  /// Whoever restarts nodes in turn stops the next one when this one is ready, and from then on its
-  /// replicas are needed for a majority. Falling behind later, in a burst of writes, does not
-  /// count.
+  /// Returns why a replica keeps the node from being ready. A rolling restart stops the next node
+  /// once this one is ready, and then needs this node's replicas for a quorum. Lagging later,
+  /// during a burst of writes, does not make the node unready.
   private Optional<String> unready(ShardId shard, @Nullable Replica replica) {
     if (replica == null) {
       return Optional.of("the replica of shard " + shard + " is not open yet");
@@ -510,7 +514,7 @@ public final class Node implements AutoCloseable {
     return node == null ? List.of() : ShardQuorum.of(node.identity().node(), node.replicas().all());
   }
 
-  /// Returns whether the node is an active member of its cluster and holds its lease.
+  /// Returns whether the node is an active member of its cluster and holds its liveness lease.
   public boolean active() {
     ActiveNode node = current;
     return node != null && node.active() && node.lease().valid();
@@ -521,7 +525,7 @@ public final class Node implements AutoCloseable {
     return unready().isEmpty();
   }
 
-  /// Returns where others reach this node.
+  /// Returns the node's advertised addresses.
   public NodeAddresses addresses() {
     return addresses;
   }
@@ -559,13 +563,13 @@ public final class Node implements AutoCloseable {
     return clock;
   }
 
-  /// Completes when the node has been closed; exceptionally if it has closed itself because it
-  /// cannot take part (any more).
+  /// Returns a future that completes when the node has closed. It completes exceptionally if the
+  /// node closed itself after a fatal failure.
   public CompletableFuture<Void> whenClosed() {
     return closedSignal;
   }
 
-  /// Closes gracefully: leaders move away first, then the node gives up its lease, within `grace`.
+  /// Shuts down gracefully: transfers leaders away and then releases the leases, within `grace`.
   public void shutDown(Duration grace) {
     stopGuard.shutdownBegan();
     ActiveNode node = current;
@@ -620,7 +624,7 @@ public final class Node implements AutoCloseable {
     try (directory;
         clocks) {
       if (node != null) {
-        // The last state may still have been on its way to the disk.
+        // The latest state may not have been saved yet.
         directory.saveState(view.current());
       }
     } catch (IOException | UncheckedIOException e) {

@@ -6,11 +6,11 @@ import io.halcyon.rpc.release.Build;
 import io.halcyon.rpc.release.Levels;
 import java.util.Map;
 
-/// Where others reach a node, each `host:port`.
+/// A node's advertised addresses, each `host:port`.
 ///
-/// @param ip the address behind the host name; empty if it is not told
+/// @param ip the IP address of the host name; empty if it is not advertised
 public record NodeAddresses(String rpc, String peer, String http, String ip) {
-  /// Returns what a node tells of itself when it registers, at this moment.
+  /// Returns a registration request with the node's addresses, release, labels and current clock.
   RegisterRequest.Builder registration(HlcClock clock, Map<String, String> labels) {
     return RegisterRequest.newBuilder()
         .setRpcAddress(rpc)

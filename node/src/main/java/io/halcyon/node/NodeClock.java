@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's clocks from its start on: the cluster time, the hybrid clock over it, and that one's
-/// durable bound. Nothing that the wall clock says is used or persisted before it has been checked.
+/// A node's clocks: the cluster time, the HLC on top of it, and the HLC's persisted bound. No
+/// reading of the wall clock is used or persisted before it has been checked against other nodes.
 ///
 /// Thread-safe.
 final class NodeClock implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeClock.class);
   private static final long POLL_MILLIS = 100;
 
-  /// Every start waits a moment; only a longer wait is worth a word in the log.
+  /// Every start waits briefly; only a longer wait is logged.
   private static final Duration QUIET = Duration.ofSeconds(5);
 
   private static final ClockProblem UNCHECKED =
@@ -58,20 +58,20 @@ final class NodeClock implements AutoCloseable {
     return hybrid;
   }
 
-  /// Takes note that the time has been compared with the other nodes'.
+  /// Records that the time has been compared with that of the other nodes.
   void compared() {
     if (time.checked()) {
       checked.countDown();
     }
   }
 
-  /// @throws UncheckedIOException if the disk refuses
+  /// @throws UncheckedIOException if the disk write fails
   void keepBoundAhead() {
     bound.extend(hybrid.tick());
   }
 
-  /// Waits until the time is checked, and has nearly reached the persisted bound at which the
-  /// hybrid clock begins: the others would refuse it before.
+  /// Waits until the time has been checked and has nearly reached the persisted bound, where the
+  /// HLC starts. Before that, other nodes would reject this node's timestamps.
   void awaitUsable() throws InterruptedException {
     long since = time.monotonicNanos();
     String logged = "";
@@ -113,7 +113,7 @@ final class NodeClock implements AutoCloseable {
         : null;
   }
 
-  /// Returns what keeps the node from starting, or else what is wrong with its wall clock.
+  /// Returns the clock problem that blocks startup, or else any problem of the wall clock.
   Optional<ClockProblem> problem() {
     return Optional.ofNullable(waiting).or(time::problem);
   }

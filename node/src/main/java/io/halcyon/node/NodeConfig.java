@@ -80,7 +80,7 @@ public record NodeConfig(
     }
   }
 
-  /// Makes settings without traces.
+  /// Creates settings without tracing.
   public NodeConfig(
       Path data,
       String rpcListen,
@@ -122,7 +122,7 @@ public record NodeConfig(
         "");
   }
 
-  /// Makes settings with the defaults of `sharding`.
+  /// Creates settings with the defaults of `sharding`.
   public NodeConfig(
       Path data,
       String rpcListen,
@@ -210,7 +210,7 @@ public record NodeConfig(
         traceEndpoint);
   }
 
-  /// Returns a copy with other settings of the background check of stored data.
+  /// Returns a copy with other settings of the scrubber.
   public NodeConfig withScrub(ScrubConfig check) {
     return new NodeConfig(
         data,
@@ -306,7 +306,7 @@ public record NodeConfig(
         traceEndpoint);
   }
 
-  /// Returns a copy for another place: what differs between the nodes of one machine.
+  /// Returns a copy with the settings that differ between nodes on one machine.
   public NodeConfig at(
       Path directory, String rpc, String peerAddress, String http, MembershipConfig joining) {
     return new NodeConfig(

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The node's metrics: the registry, and what concerns the node as a whole. Thread-safe.
+/// The node's metric registry and its node-wide metrics. Thread-safe.
 final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -42,8 +42,8 @@ final class NodeMetrics implements AutoCloseable {
   private final ShardingMetrics sharding = new ShardingMetrics(registry);
   private volatile @Nullable StoreMetrics stores;
 
-  /// Meters hold what they read weakly; what nobody else holds would be gone with the first
-  /// collection.
+  /// Strong references to the suppliers. Meters hold them weakly, so they would otherwise be
+  /// garbage collected.
   private final List<Supplier<?>> measured = new CopyOnWriteArrayList<>();
 
   NodeMetrics() {
@@ -59,7 +59,7 @@ final class NodeMetrics implements AutoCloseable {
     return replicas.computeIfAbsent(shard, id -> new ReplicaMetrics(registry, id));
   }
 
-  /// Returns how often this node's logs were forced to disk, and how long that took.
+  /// Returns the number and total duration of the fsyncs of this node's logs.
   Pace.Syncs logSyncs() {
     long count = 0;
     double nanos = 0;
@@ -83,12 +83,12 @@ final class NodeMetrics implements AutoCloseable {
     Gauge.builder(name, value::getAsDouble).description(description).register(registry);
   }
 
-  /// Returns everything in Prometheus' text format.
+  /// Returns all metrics in the Prometheus text format.
   String scrape() {
     return registry.scrape();
   }
 
-  /// Registers the counters of RocksDB and of the transport between nodes.
+  /// Registers the metrics of RocksDB.
   void watch(StorageEnvironment storage) {
     stores = new StoreMetrics(registry, storage);
   }
@@ -101,7 +101,7 @@ final class NodeMetrics implements AutoCloseable {
     }
   }
 
-  /// Registers what the transport between nodes has done, in this incarnation or an earlier one.
+  /// Registers the counters of the peer transport, which span incarnations.
   void watchPeers(Supplier<@Nullable PeerTransport> transport) {
     measured.add(transport);
     peers(transport, "frames.sent", "Frames sent to other nodes", Snapshot::framesSent);

@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Purges a node's files for an erasure, and reports all that may still hold erased data. Stores
-/// are rewritten in the background, one at a time. The system shard has no user data.
+/// Purges a node's files for an erasure, and reports everything that may still hold erased data.
+/// Stores are rewritten in the background, one at a time. The system shard has no user data.
 ///
 /// Thread-safe; calls block.
 final class NodePurge {
@@ -35,7 +35,7 @@ final class NodePurge {
   private final NodeDirectory directory;
   private final AtomicBoolean rewriting = new AtomicBoolean();
 
-  /// Why the last rewrite of each store has failed.
+  /// The failure of each store's last rewrite.
   private final Map<ShardId, String> failures = new ConcurrentHashMap<>();
 
   NodePurge(NodeDirectory directory) {
@@ -63,7 +63,7 @@ final class NodePurge {
       }
     }
     if (!due.isEmpty() && rewriting.compareAndSet(false, true)) {
-      // A native call of minutes must not hold the carrier of a virtual thread.
+      // A native call that takes minutes must not pin the carrier of a virtual thread.
       Thread.ofPlatform().daemon().name("halcyon-erasure").start(() -> rewrite(due));
     }
     otherFiles(node, open, obstacles);
@@ -73,7 +73,7 @@ final class NodePurge {
         .build();
   }
 
-  /// Returns what a replica has yet to do, and adds its store to `due` if that is to be rewritten.
+  /// Returns a replica's remaining work, and adds its store to `due` if it needs a rewrite.
   private Optional<String> obstacle(
       RatisHost raft, ShardStore store, long generation, List<ShardStore> due) throws IOException {
     if (ReplicaErasure.generation(store) < generation) {
@@ -103,12 +103,13 @@ final class NodePurge {
       }
       failures.remove(store.shard());
     } catch (RuntimeException e) {
-      // The thread's outermost loop; the erasure shows it to the operator.
+      // This thread's outermost handler. The erasure shows the failure to the operator.
       failures.put(store.shard(), "the store was not rewritten: " + e);
     }
   }
 
-  /// Anything that does not belong to an open replica counts, whatever has left it there.
+  /// Reports every file that does not belong to an open replica as an obstacle, whatever its
+  /// origin.
   private void otherFiles(ActiveNode node, Set<ShardId> open, List<String> obstacles) {
     try {
       node.repairs()

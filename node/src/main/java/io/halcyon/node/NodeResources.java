@@ -20,14 +20,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What outlives one incarnation of a node: made by {@link Node}, lent to {@link ActiveNode}.
+/// The resources that outlive one incarnation of a node. {@link Node} creates and owns them, and
+/// {@link ActiveNode} uses them.
 ///
-/// @param peerSecurity null: connections between nodes are not protected
-/// @param evaluation a few platform threads for the evaluation of writes and resumed reads
+/// @param peerSecurity null if connections between nodes do not use TLS
+/// @param evaluation a few platform threads that evaluate writes and resume reads
 /// @param background a virtual thread for each task that may block
-/// @param shardTimers end the shards' delays and run the short turns that follow
-/// @param timer fires periodic duties; its tasks must be short
-/// @param onReplicaFailure told when a replica has stopped for good
+/// @param shardTimers fire the shards' timers and execute the short runs that follow
+/// @param timer starts periodic tasks; its own tasks must be short
+/// @param onReplicaFailure called when a replica has stopped after a failure
 record NodeResources(
     NodeConfig config,
     NodeDirectory directory,

@@ -35,7 +35,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What the gRPC services ask of the node, answered by its current incarnation. Thread-safe.
+/// Implements the node's side of the gRPC services by delegating to its current incarnation.
+/// Thread-safe.
 final class NodeServices {
   private final Node node;
   private final NodeDirectory directory;

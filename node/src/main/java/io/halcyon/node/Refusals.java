@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the node has to write to its directory and the disk does not take, since it is full for
-/// instance. It is tried until the disk does: nobody else would ask for it again.
+/// Retries a write to the data directory until the disk accepts it, for example after it was full.
+/// No other component would repeat the write.
 ///
 /// Thread-safe.
 final class Refusals {
@@ -20,17 +20,17 @@ final class Refusals {
 
   private final Map<Thread, String> waiting = new ConcurrentHashMap<>();
 
-  /// Something that writes, and is harmless when repeated.
+  /// An idempotent disk write.
   @FunctionalInterface
   interface Write {
-    /// @throws UncheckedIOException if the disk refuses
+    /// @throws UncheckedIOException if the disk write fails
     void run() throws InterruptedException;
   }
 
-  /// Does something that writes, again and again until the disk takes it. Blocks.
+  /// Retries a write until it succeeds. Blocks.
   ///
-  /// @param needless asked before each attempt
-  /// @return false if it became needless first, or the thread was interrupted
+  /// @param needless checked before each attempt; true ends the retries
+  /// @return false if the write became unnecessary first, or the thread was interrupted
   boolean insist(BooleanSupplier needless, Write write) {
     try {
       while (!needless.getAsBoolean()) {
@@ -59,7 +59,7 @@ final class Refusals {
     }
   }
 
-  /// Returns something that waits for the disk, and why; empty if nothing does.
+  /// Returns the error of a write that is being retried; empty if there is none.
   Optional<String> any() {
     return waiting.values().stream().findFirst();
   }

@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes in the failures of a node's replicas, and brings them back, each once at a time: those
-/// that are damaged are replaced from the others, those that the disk has stopped, since it was
-/// full for instance, are opened again until that succeeds. One that cannot apply its log is
-/// replaced, too. One that has met another bug stays as it is.
+/// Handles the failures of a node's replicas and recovers them, with at most one recovery per
+/// replica at a time. A replica that is damaged or cannot apply its log is rebuilt from the other
+/// replicas. A replica that a disk error has stopped, such as a full disk, is reopened until that
+/// succeeds. A replica that has hit any other bug stays stopped.
 ///
-/// A mark in the data directory says that a replacement is under way. Without it, a node that
-/// restarts in between would take the empty replica for a voter that has forgotten nothing.
+/// A marker file in the data directory records that a rebuild is in progress. Without it, a node
+/// that restarts meanwhile would treat the empty replica as a voter that has lost nothing.
 ///
 /// Thread-safe; repairs run in the background.
 final class Repairs {
@@ -40,7 +40,7 @@ final class Repairs {
   private static final long REOPEN_PAUSE_MILLIS = 3_000;
   private static final int MOVE_NEWS_SECONDS = 15;
 
-  /// In place of a failure that is being dealt with.
+  /// The placeholder for a failure that is being handled.
   private static final Failure TAKEN = new Failure.Internal("taken");
 
   private final ActiveNode node;
@@ -48,7 +48,7 @@ final class Repairs {
   private final RatisHost raft;
   private final ReplicaHealth health;
 
-  /// The replicas that are being brought back, each with its latest failure until that is taken.
+  /// The replicas under recovery, each with its latest failure until the recovery picks that up.
   private final Map<ShardId, Failure> failures = new ConcurrentHashMap<>();
 
   Repairs(ActiveNode node, NodeResources resources, RatisHost raft) {
@@ -58,7 +58,7 @@ final class Repairs {
     this.health = new ReplicaHealth(resources.clock().physical());
   }
 
-  /// Returns why each replica that this node should have and that is out of service is so.
+  /// Returns the failure of each replica that is assigned to this node and out of service.
   Map<ShardId, Failure> outOfService() {
     Map<ShardId, Failure> wanted = new TreeMap<>(health.outOfService());
     wanted.keySet().removeIf(this::unwanted);
@@ -69,8 +69,8 @@ final class Repairs {
     return health;
   }
 
-  /// Returns whether what this node holds of a shard must not be opened by others than this class,
-  /// which has begun to bring it back.
+  /// Returns whether a replica needs recovery, and starts that if necessary. Only this class may
+  /// then open the replica.
   boolean mustReplace(ShardId shard) {
     if (failures.containsKey(shard)) {
       return true;
@@ -84,7 +84,8 @@ final class Repairs {
       failed(shard, new Failure.Corrupted(shard, "the log of this replica is missing"));
       return true;
     }
-    // A recovery ends when its shard leaves, but the shard can return before its files are deleted.
+    // A recovery ends when its shard moves away, but the shard can return before its files are
+    // deleted.
     Failure unrecovered = health.outOfService().get(shard);
     if (unrecovered == null || !recoverable(unrecovered)) {
       return false;
@@ -103,7 +104,7 @@ final class Repairs {
     return failure instanceof Failure.Corrupted || ApplyFailures.isException(failure);
   }
 
-  /// Reports a replica that is out of service, and brings it back if that is possible.
+  /// Reports a replica that is out of service, and recovers it if possible.
   void failed(ShardId shard, Failure failure) {
     if (Removals.mayExplain(shard, failure)) {
       resources.background().execute(() -> reportUnlessMoved(shard, failure));
@@ -120,8 +121,8 @@ final class Repairs {
     }
   }
 
-  /// A node may hear of a replica's move from the Raft group before its cluster state shows it,
-  /// above all after a restart.
+  /// Reports a failure unless the replica is moving away. A node may learn of a move from the Raft
+  /// group before its cluster state shows it, especially after a restart.
   private void reportUnlessMoved(ShardId shard, Failure failure) {
     try {
       for (int waited = 0; !unwanted(shard) && !isMovingAway(shard); waited++) {
@@ -141,7 +142,7 @@ final class Repairs {
     return resources.view().shard(shard).filter(s -> s.getMove().getFrom() == self).isPresent();
   }
 
-  /// Returns the shards whose replicas here are being brought back.
+  /// Returns the shards whose local replicas are under recovery.
   Set<ShardId> running() {
     return Set.copyOf(failures.keySet());
   }
@@ -149,11 +150,11 @@ final class Repairs {
   private void bringBack(ShardId shard) {
     boolean done = false;
     try {
-      // Removed only if nothing has failed since the last failure was taken.
+      // The entry is removed only if no new failure has arrived since the last one was picked up.
       while (!failures.remove(shard, TAKEN)) {
         Failure latest = failures.put(shard, TAKEN);
         boolean damaged = latest != null && needsReplacement(latest);
-        // The mark cannot be written to a full disk, nor looked for on a failing one.
+        // The marker file cannot be written to a full disk, or read from a failing one.
         var _ = resources.refusals().insist(() -> unwanted(shard), () -> recover(shard, damaged));
         if (Thread.interrupted()) {
           throw new InterruptedException();
@@ -164,7 +165,7 @@ final class Repairs {
       Thread.currentThread().interrupt();
     } finally {
       if (!done) {
-        // The next failure begins anew.
+        // The next failure starts a new recovery.
         failures.remove(shard);
       }
     }
@@ -194,7 +195,8 @@ final class Repairs {
     }
   }
 
-  /// Returns whether the new replica has failed, too: its leader would wait for it in vain.
+  /// Returns whether the replacement has failed too, so that it will never catch up with its
+  /// leader.
   private boolean replacementFailed(ShardId shard) {
     return !TAKEN.equals(failures.get(shard)) && resources.directory().isRepairing(shard);
   }
@@ -203,13 +205,13 @@ final class Repairs {
     new CountDownLatch(1).await(REOPEN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /// Opens a replica again with the files that it has. If that fails it is told as any failure.
+  /// Reopens a replica with its existing files. A failure is reported like any other.
   private void reopen(ShardId shard) throws InterruptedException {
     close(shard);
     pause();
     if (!unwanted(shard)) {
       log.atInfo().addKeyValue("shard", shard).log("opening the replica again");
-      // Before, because opening may report the next failure.
+      // Cleared first, because opening may report a new failure.
       health.cleared(shard);
       node.holdings().reopen(shard);
     }
@@ -229,7 +231,7 @@ final class Repairs {
       close(shard);
       // A replica that was resumed may have failed again; that is not a failure of its replacement.
       failures.put(shard, TAKEN);
-      // What an earlier, interrupted repair has left is no evidence.
+      // The files of an earlier, interrupted repair are not worth keeping as evidence.
       boolean again = !resources.directory().markRepairing(shard);
       raft.remove(shard, again);
       try {
@@ -257,8 +259,8 @@ final class Repairs {
       node.holdings().open(shard, List.of());
     }
 
-    /// A replica that could not read, or has stalled, has forgotten nothing and served nothing
-    /// wrong.
+    /// Reopens a replica that stopped for a read error or a stall. Such a replica has lost nothing
+    /// and served nothing wrong.
     @Override
     public void resume(ShardId shard) throws InterruptedException {
       Replica open = node.replicas().find(shard.value());

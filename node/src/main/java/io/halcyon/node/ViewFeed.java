@@ -10,10 +10,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the node's view of the cluster fresh by following another node's: the next one whenever a
-/// stream breaks. A node with a replica of the system shard hears of changes from that as well; the
-/// newer version wins. Nodes may come to follow each other in a circle, or one that is cut off;
-/// then they hear with their next lease.
+/// Keeps the node's view of the cluster current by streaming another node's view, and switches to
+/// the next node when a stream breaks. A node with a replica of the system shard also learns of
+/// changes from that replica; the newer version wins. Nodes may end up following each other in a
+/// cycle, or following a partitioned node. They then get the state with their next lease renewal.
 ///
 /// Thread-safe.
 final class ViewFeed implements AutoCloseable {

@@ -1,7 +1,7 @@
-/// The node process: hosts shard replicas, evaluates writes at leaders, keeps the floor and the
-/// liveness lease, and carries the system shard.
+/// The node process: hosts shard replicas, including the system shard's, evaluates writes at
+/// leaders, and maintains the floor and the node's leases.
 ///
-/// Knows nothing of the router. Start reading at {@link io.halcyon.node.Node}, then {@link
+/// Does not depend on the router. Start reading at {@link io.halcyon.node.Node}, then {@link
 /// io.halcyon.node.replica.Replica}.
 @NullMarked
 package io.halcyon.node;

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries the messages of {@link FloorAggregator} over the peer transport, from cluster version
+/// Carries the messages of {@link FloorAggregator} over the peer transport. Needs cluster version
 /// 13.
 ///
 /// Layout: `kind (1 B) | timestamp or floor (8 B) | savings, or 1 if worthwhile (8 B)`.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class AggregationService implements PeerService {
   private static final Logger log = LoggerFactory.getLogger(AggregationService.class);
 
-  /// Apart from the numbers of Raft's messages.
+  /// The service number; distinct from those of Raft's messages.
   private static final int SERVICE = 210;
 
   private static final int MESSAGE_BYTES = 1 + 2 * Long.BYTES;
@@ -39,7 +39,7 @@ public final class AggregationService implements PeerService {
     this.receiver = receiver;
   }
 
-  /// Lets a node's floor use aggregation until the transport closes.
+  /// Enables aggregation for a node's floor until the transport closes.
   public static void start(
       PeerTransport peers,
       FloorKeeper floor,

@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// Gets the clock of a member that this node does not hear, by way of one that does
+/// Fetches the clock of an unreachable node through a third node
 /// (docs/internals/clocks-and-leases.md#partial-partitions).
 ///
-/// Two leaders that are cut off from each other, but not from the grantors, both keep their leases;
-/// each would hold back its answers for the other (C2) for as long as that lasts. A reading is a
-/// lower bound of a clock whoever passes it on.
+/// Two leaders that are partitioned from each other, but not from the grantors, both keep their
+/// leases. Each would delay its responses for the other's clock (C2) as long as the partition
+/// lasts. A reading is a lower bound of a clock, whichever node relays it.
 ///
-/// A request is a node's id, the answer a reading of that node's clock; 8 bytes each. The asker's
-/// own clock gets there with the frames. Thread-safe; never blocks.
+/// A request is a node id, and the response is a reading of that node's clock; 8 bytes each. The
+/// requester's own clock travels in the frames. Thread-safe; never blocks.
 public final class ClockRelay implements PeerService {
-  /// Apart from the numbers of Raft's messages.
+  /// The service number; distinct from those of Raft's messages.
   private static final int SERVICE = 201;
 
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -41,8 +41,8 @@ public final class ClockRelay implements PeerService {
     peers.serve(SERVICE, this);
   }
 
-  /// Asks about each member that answers wait for in vain. Called periodically, which is also the
-  /// only cure for a question that fails.
+  /// Requests, through a random peer, the clock of each silent node that delays responses. Called
+  /// periodically; a failed request is retried only by the next call.
   public synchronized void askAround() {
     Set<NodeId> silent = floor.silent();
     if (silent.isEmpty()) {

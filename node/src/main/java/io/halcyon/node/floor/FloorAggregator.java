@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// (docs/internals/clocks-and-leases.md#aggregation).
 ///
 /// A leader sends one request to the *aggregator*, the first grantor that responds. The aggregator
-/// asks all nodes for their clocks in paced *rounds*, and replies with its {@link QuorumFloor}. A
-/// floor stays true for ever and on every node, so safety depends on nothing in this class but the
-/// value that is relayed. Every node runs both sides.
+/// requests the clocks of all nodes in rate-limited *rounds*, and replies with its {@link
+/// QuorumFloor}. A floor stays valid forever and on every node, so safety depends only on the
+/// relayed value. Every node runs both sides.
 ///
 /// Thread-safe; never blocks.
 public final class FloorAggregator {
-  /// Savings are compared with the cost of rounds over this time.
+  /// The window over which savings are compared with the cost of rounds.
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long REPORT_NANOS = WINDOW_NANOS / 4;
@@ -29,29 +29,33 @@ public final class FloorAggregator {
   /// About the time to replicate an entry, which a round overlaps.
   private static final long ROUND_NANOS_MIN = Duration.ofMillis(2).toNanos();
 
-  /// Limits the aggregator to 10,000 questions a second.
+  /// Limits the aggregator to 10,000 clock requests per second.
   private static final long ROUND_NANOS_PER_PEER = 100_000;
 
-  /// Beyond two round intervals.
+  /// The reply timeout, in addition to two round intervals.
   private static final long TIMEOUT_NANOS = Duration.ofMillis(50).toNanos();
 
   /// Longer than the transport keeps a silent connection.
   private static final long AVOID_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// So few nodes are always asked directly.
+  /// A leader that needs at most this many clocks always requests them directly.
   private static final int DIRECT_MAX = 2;
 
-  /// May be lost, duplicated or reordered. The receiver merges the sender's clock first.
+  /// A message between a leader and the aggregator. It may be lost, duplicated or reordered. The
+  /// receiver merges the sender's clock first.
   public sealed interface Message {}
 
-  /// @param timestamp what the floor must reach before the reply; 0 to report savings only
-  /// @param savings questions that aggregation saved, or would have, since the last request
+  /// @param timestamp the timestamp that the floor must reach before the reply; 0 to report savings
+  ///     only
+  /// @param savings the clock requests that aggregation saved, or would have saved, since the last
+  ///     request
   public record Request(long timestamp, long savings) implements Message {}
 
   /// @param worthwhile whether the savings of all leaders exceed the cost of rounds
   public record Reply(long floor, boolean worthwhile) implements Message {}
 
-  /// The node. Its methods are called under a lock, and must neither block nor call back.
+  /// The aggregator's access to its node. Methods are called under a lock, and must neither block
+  /// nor call back.
   public interface Host {
     /// Returns whether the cluster version allows aggregation.
     boolean enabled();
@@ -109,8 +113,8 @@ public final class FloorAggregator {
 
   /// Takes over raising the floor to `timestamp`, if that saves messages.
   ///
-  /// @param lagging how many nodes the caller would ask
-  /// @return false if the caller must ask them itself
+  /// @param lagging the number of nodes whose clocks the caller would request
+  /// @return false if the caller must request them itself
   public boolean delegate(long timestamp, int lagging) {
     if (lagging <= DIRECT_MAX || !host.enabled() || quorum.grantors().needsMemberFloor()) {
       return false;
@@ -139,12 +143,12 @@ public final class FloorAggregator {
     }
   }
 
-  /// Returns whether this node delegates at present.
+  /// Returns whether this node currently delegates to an aggregator.
   public synchronized boolean active() {
     return !reached(activeUntilNanos);
   }
 
-  /// Takes in a message. The floor may have risen afterwards.
+  /// Handles a message. The floor may have risen afterwards.
   public synchronized void received(NodeId from, Message message) {
     switch (message) {
       case Request request -> {
@@ -167,7 +171,8 @@ public final class FloorAggregator {
     }
   }
 
-  /// Replies to the requests that the floor has reached; called whenever it may have risen.
+  /// Replies to the requests whose timestamp the floor has reached. Called whenever the floor may
+  /// have risen.
   public void floorChanged() {
     long earliest = earliestPending;
     if (earliest == Long.MAX_VALUE || !passed(earliest)) {
@@ -219,7 +224,7 @@ public final class FloorAggregator {
     }
   }
 
-  /// Two windows let a new aggregator collect its own figures.
+  /// Stays active for two windows, so that a new aggregator can collect its own statistics.
   private void activateIf(boolean worthwhile) {
     if (worthwhile) {
       activeUntilNanos = now() + 2 * WINDOW_NANOS;

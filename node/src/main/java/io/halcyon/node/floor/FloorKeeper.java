@@ -16,33 +16,35 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Holds answers back until the floor has passed what they show (rule C2), and sees to it that it
-/// does.
+/// Delays each response until the floor has reached the timestamps that it exposes (rule C2), and
+/// requests the clocks that advance the floor.
 ///
 /// The floor is the {@link QuorumFloor}. Below cluster version 12 it is the member {@link Floor},
 /// and during the upgrade the lower of the two.
 ///
-/// Thread-safe. Tasks run on the thread that brings the news, or on the caller's.
+/// Thread-safe. A task runs on the thread that delivers a clock reading, or on the caller's.
 public final class FloorKeeper {
-  /// Asks members for their HLC; the answers arrive as {@link #heard}.
+  /// Requests the HLC of other nodes. Their responses arrive through {@link #heard}.
   public interface News {
-    /// Must not block, and costs nothing for a member to which a message is under way anyway.
+    /// Requests the clocks of some nodes. Must not block, and costs nothing for a node to which a
+    /// message is being sent anyway.
     ///
-    /// @param timestamp those need not be asked who have been since the clock reached it
+    /// @param timestamp a node may be skipped if it was sent a request since the local clock
+    ///     reached this timestamp
     void ask(Set<NodeId> members, long timestamp);
 
-    /// Returns whether a new entry of the shard brings news of the node by itself.
+    /// Returns whether replicating a new entry of the shard already returns the node's clock.
     default boolean comesWithEntries(ShardId shard, NodeId node) {
       return false;
     }
   }
 
-  /// With fewer peers, replication brings at least half of their clocks anyway.
+  /// With fewer peers, replication returns at least half of their clocks anyway.
   private static final int AGGREGATED_PEERS_MIN = 5;
 
   private record Waiter(long timestamp, Runnable task) {}
 
-  // Replaced when the node joins again as a new incarnation.
+  // Replaced when the node rejoins as a new incarnation.
   private volatile Floor floor;
   private final QuorumFloor quorum;
   private final HlcClock clock;
@@ -62,7 +64,7 @@ public final class FloorKeeper {
     this.news = news;
   }
 
-  /// Returns the greatest timestamp that may be shown now.
+  /// Returns the greatest timestamp that a response may expose now.
   public long floor() {
     Grantors grantors = quorum.grantors();
     return Math.min(
@@ -70,9 +72,9 @@ public final class FloorKeeper {
         grantors.enabled() ? quorum.floor(clock.peek()) : Long.MAX_VALUE);
   }
 
-  /// Begins to share clock exchanges with other nodes.
+  /// Starts sharing clock exchanges with other nodes.
   ///
-  /// @return takes in the messages of their aggregators
+  /// @return the handler for the messages of their aggregators
   BiConsumer<NodeId, FloorAggregator.Message> aggregate(FloorAggregator.Host host) {
     var started =
         new FloorAggregator(floor.self().node(), quorum, clock, host, AGGREGATED_PEERS_MIN);
@@ -83,7 +85,7 @@ public final class FloorKeeper {
     };
   }
 
-  /// Returns whether this node gets its floor through an aggregator at present.
+  /// Returns whether this node currently gets its floor through an aggregator.
   public boolean aggregated() {
     FloorAggregator current = aggregator;
     return current != null && current.active();
@@ -93,7 +95,7 @@ public final class FloorKeeper {
     return quorum;
   }
 
-  /// Returns whether something at `timestamp` may be shown now.
+  /// Returns whether a response may expose `timestamp` now.
   public boolean passed(long timestamp) {
     long own = clock.peek();
     Grantors grantors = quorum.grantors();
@@ -109,8 +111,8 @@ public final class FloorKeeper {
     return lagging;
   }
 
-  /// Tells the members that `timestamp` was assigned to the next entry of `shard`, so that the
-  /// floor is normally past it before the entry is committed.
+  /// Requests clocks for `timestamp`, which was assigned to the next entry of `shard`, so that the
+  /// floor has normally passed it before the entry commits.
   public void assigned(ShardId shard, long timestamp) {
     Set<NodeId> others = lagging(timestamp);
     others.removeIf(member -> news.comesWithEntries(shard, member));
@@ -130,7 +132,7 @@ public final class FloorKeeper {
     }
   }
 
-  /// Runs the task once the floor has passed `timestamp`: now if it has.
+  /// Runs the task once the floor has passed `timestamp`; immediately if it already has.
   public void whenPassed(long timestamp, Runnable task) {
     if (passed(timestamp)) {
       task.run();
@@ -140,23 +142,24 @@ public final class FloorKeeper {
       waiters.add(new Waiter(timestamp, task));
       earliest = Math.min(earliest, timestamp);
     }
-    // The news may have come between the check and the registration.
+    // A clock reading may have arrived between the check and the registration.
     wake();
     if (!passed(timestamp)) {
       ask(lagging(timestamp), timestamp);
     }
   }
 
-  /// Starts over with the floor of a new incarnation. What was held back stays so until the new
-  /// floor passes it; its answers then fail, because their session has ended.
+  /// Switches to the member floor of a new incarnation. Delayed responses wait until the new floor
+  /// passes them. Those that began under the liveness lease then fail, because its session has
+  /// ended.
   public void begin(Floor next) {
     floor = next;
   }
 
-  /// Takes in a node's HLC, whichever of its incarnations told it: a node's clock never goes back,
-  /// so the present incarnation's is at least as high (C3).
+  /// Records a node's HLC reading, from any of its incarnations. A node's clock never goes back, so
+  /// the current incarnation's clock is at least as high (C3).
   ///
-  /// @return false if it was refused as too far ahead; its message must not be acted upon
+  /// @return false if the reading is rejected as too far ahead; the caller must ignore its message
   public boolean heard(NodeId node, long hlc) {
     if (!clock.merge(hlc)) {
       return false;
@@ -167,7 +170,8 @@ public final class FloorKeeper {
     return true;
   }
 
-  /// Lets go what the floor no longer holds back; called when a member has left its set.
+  /// Releases the responses that the floor no longer delays. Called when a member has left the
+  /// floor's set.
   public void membersChanged() {
     wake();
   }
@@ -176,8 +180,8 @@ public final class FloorKeeper {
     return floor.members();
   }
 
-  /// Asks again for the news that somebody waits for; called periodically, since a question can be
-  /// lost with its connection.
+  /// Repeats the clock requests that responses are waiting for. Called periodically, because a
+  /// request can be lost with its connection.
   public void remind() {
     long waiting = earliest;
     // Under aggregation some response is always waiting for the next round.
@@ -187,7 +191,7 @@ public final class FloorKeeper {
     }
   }
 
-  /// Returns the members that an answer has been waiting for since the last call, at least.
+  /// Returns the nodes whose clocks a response has been waiting for since at least the last call.
   public Set<NodeId> silent() {
     long waiting = earliest;
     boolean stuck = earliestBefore.getAndSet(waiting) == waiting && waiting != Long.MAX_VALUE;
@@ -199,7 +203,7 @@ public final class FloorKeeper {
     return floor.has(member) && !floor.lagging(timestamp).contains(member);
   }
 
-  /// Returns how many answers are held back.
+  /// Returns the number of delayed responses.
   public int waiting() {
     synchronized (waiters) {
       return waiters.size();
@@ -216,7 +220,7 @@ public final class FloorKeeper {
     }
     List<Runnable> woken = new ArrayList<>();
     synchronized (waiters) {
-      // The own clock first: see Floor.passed.
+      // Read the local clock first: see Floor.passed.
       long own = clock.peek();
       long now = Math.min(own, floor());
       while (!waiters.isEmpty() && waiters.element().timestamp() <= now) {

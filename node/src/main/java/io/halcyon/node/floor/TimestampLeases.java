@@ -30,17 +30,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs rule C4 over the peer transport (docs/internals/clocks-and-leases.md#timestamp-leases):
-/// holds a lease while this node leads a data shard, grants leases, and exchanges reports.
+/// Implements rule C4 over the peer transport
+/// (docs/internals/clocks-and-leases.md#timestamp-leases): holds a lease while this node leads a
+/// data shard, grants leases, and exchanges reports.
 ///
-/// The transport reads a frame's clock after its messages are queued and merges it before they are
-/// handled. That gives the orders which {@link LeaseGrantor} requires.
+/// The transport reads a frame's clock after its messages are queued, and merges it before they are
+/// handled. That gives the ordering that {@link LeaseGrantor} requires.
 ///
-/// Thread-safe; never blocks. Waiters of the floor are woken outside this object's lock.
+/// Thread-safe; never blocks. The floor's waiters are woken outside this object's lock.
 public final class TimestampLeases implements PeerService {
   private static final Logger log = LoggerFactory.getLogger(TimestampLeases.class);
 
-  /// Apart from the numbers of Raft's messages.
+  /// The service number; distinct from those of Raft's messages.
   private static final int SERVICE = 202;
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -82,7 +83,7 @@ public final class TimestampLeases implements PeerService {
   private long electedUntilNanos;
   private boolean closed;
 
-  /// @param leads whether this node leads a data shard; must take no lock
+  /// @param leads returns whether this node leads a data shard; must take no lock
   public TimestampLeases(
       NodeId self,
       HlcClock clock,
@@ -101,10 +102,10 @@ public final class TimestampLeases implements PeerService {
     this.unleasedSinceNanos = startNanos;
   }
 
-  /// Begins to hold and grant leases; later calls do nothing.
+  /// Starts holding and granting leases. Later calls do nothing.
   ///
   /// @param state at least as new as this process's registration, so that it includes every
-  ///   configuration and holder that an earlier process knew
+  ///     configuration and holder that an earlier process knew
   public synchronized void start(PeerTransport transport, ClusterState state) {
     if (peers != null) {
       return;
@@ -141,7 +142,7 @@ public final class TimestampLeases implements PeerService {
     return grantors;
   }
 
-  /// Returns how many nodes hold a grant of this node.
+  /// Returns the number of nodes that hold a grant from this node.
   public int holderCount() {
     return holders.size();
   }
@@ -151,7 +152,7 @@ public final class TimestampLeases implements PeerService {
     return lease.valid(nowNanos(), clock.peek());
   }
 
-  /// Returns roughly how long this node has been asking for a lease without holding one.
+  /// Returns roughly how long this node has been requesting a lease without holding one.
   public Duration unleasedFor() {
     return Duration.ofNanos(nowNanos() - unleasedSinceNanos);
   }
@@ -161,14 +162,15 @@ public final class TimestampLeases implements PeerService {
     return peers != null && grantor.holdersAdopted(grantors.epoch()) ? grantors.epoch() : 0;
   }
 
-  /// Asks for the lease ahead of leading, so that the round trip overlaps the term's first entry.
+  /// Requests the lease right after an election, so that the round trip overlaps the term's first
+  /// entry.
   public synchronized void elected() {
     electedUntilNanos = nowNanos() + ELECTED_NANOS;
     maintain();
   }
 
-  /// Expires grants, and renews or releases the own lease. Called periodically and when leadership
-  /// changes.
+  /// Expires grants, and renews or releases this node's lease. Called periodically and when
+  /// leadership changes.
   public void tick() {
     synchronized (this) {
       grantor.expire(nowNanos());
@@ -178,7 +180,7 @@ public final class TimestampLeases implements PeerService {
     floor.wake();
   }
 
-  /// Releases the lease for good; the node goes on granting.
+  /// Releases this node's lease permanently. The node continues to grant leases.
   public synchronized void close() {
     closed = true;
     maintain();
@@ -224,7 +226,7 @@ public final class TimestampLeases implements PeerService {
       if (target.equals(self)) {
         granted(self, sequence, sentNanos, grant(self, request));
       } else if (transport.connected(target).isPresent()) {
-        // After a failure the next tick asks again.
+        // After a failure, the next tick retries.
         var _ =
             transport
                 .request(target, SERVICE, PeerMessage.of(request.toByteArray()), REQUEST_TIMEOUT)
@@ -304,7 +306,7 @@ public final class TimestampLeases implements PeerService {
     return report;
   }
 
-  /// Takes in a peer's report; returns false if it is malformed.
+  /// Records a peer's report. Returns false if it is malformed.
   public boolean reported(NodeId from, long hlc, byte[] bytes) {
     ParsedReport known = peerReports.get(from);
     if (known == null || !Arrays.equals(known.bytes, bytes)) {

@@ -1,4 +1,5 @@
-/// The shell around txn's floor: answers held back until every member has been heard of (C2).
+/// Runs the floor protocol of module `txn` on a node: holds and grants timestamp leases (C4), and
+/// delays responses until every leader's clock has reached their timestamps (C2).
 @NullMarked
 package io.halcyon.node.floor;
 

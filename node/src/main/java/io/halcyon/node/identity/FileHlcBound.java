@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The clock's bound in a file of two slots, written in turn, each `bound (8) | CRC-32C (4)`: a
-/// torn write leaves the other slot.
+/// Persists the HLC's upper bound in a file of two slots, each `bound (8) | CRC-32C (4)`. Writes
+/// alternate between the slots, so a torn write leaves the other slot intact.
 ///
-/// The bound runs {@link #LEAD_MILLIS} ahead, so that one write to disk serves for seconds; {@link
-/// #extend} is called from time to time to keep that write off the hot path. Thread-safe.
+/// The bound runs {@link #LEAD_MILLIS} ahead, so that one disk write lasts for seconds. {@link
+/// #extend} is called periodically to keep that write off the hot path. Thread-safe.
 public final class FileHlcBound implements HlcBound, AutoCloseable {
   /// How far the bound runs ahead; a restarted clock begins at most this far ahead of physical
   /// time.
@@ -23,7 +23,8 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
 
   private static final int SLOT = 12;
 
-  /// No channel: a thread that is interrupted while it reads the clock would close that for all.
+  /// Not a `FileChannel`: interrupting one thread that reads the clock would close the channel for
+  /// all threads.
   private final RandomAccessFile slots;
 
   private final PhysicalClock physical;
@@ -38,8 +39,8 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
     this.nextSlot = nextSlot;
   }
 
-  /// @param expected whether the file must be there, with a bound in it
-  /// @throws IOException if it is damaged or missing: the clock could go back
+  /// @param expected whether the file must exist and contain a bound
+  /// @throws IOException if the file is damaged or missing, because the clock could then go back
   static FileHlcBound open(Path file, PhysicalClock physical, boolean expected) throws IOException {
     RandomAccessFile slots = new RandomAccessFile(file.toFile(), "rwd");
     long size = slots.length();
@@ -54,7 +55,7 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
               + (size > 0 ? " is damaged" : " is missing or empty")
               + "; empty the data directory to let the node join as a new one");
     }
-    // The slot with the present bound stays until the other one has a greater one.
+    // The slot with the current bound is not overwritten until the other slot has a greater one.
     FileHlcBound opened =
         new FileHlcBound(slots, physical, Math.max(0, bound), first >= second ? 1 : 0);
     if (bound < 0) {
@@ -98,7 +99,8 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
 
   /// Raises the bound in advance when less than half of its lead over `packed` is left.
   ///
-  /// @throws UncheckedIOException if the disk refuses, or ever has, to whichever thread
+  /// @throws UncheckedIOException if the disk write fails, or an earlier one has failed on any
+  ///     thread
   public void extend(long packed) {
     IOException earlier = refused;
     if (earlier != null) {
@@ -110,8 +112,7 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
   }
 
   private synchronized void raise(long packed) {
-    // Ahead of physical time, never of the hybrid clock: that would ratchet it up with every
-    // restart.
+    // Ahead of physical time, not of the HLC, which would otherwise ratchet up with every restart.
     long raised = Math.max(packed, HlcTimestamp.packMillis(physical.millis() + LEAD_MILLIS));
     if (raised <= bound) {
       return;

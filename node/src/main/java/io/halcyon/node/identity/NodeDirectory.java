@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A node's data directory: its lock, its identity, the last cluster state it knew (to find its
-/// peers after a restart), and where the log and the stores live.
+/// A node's data directory: its lock, its identity, the last known cluster state (to find its peers
+/// after a restart), and the locations of logs and stores.
 ///
 /// Thread-safe.
 public final class NodeDirectory implements AutoCloseable {
@@ -50,8 +50,8 @@ public final class NodeDirectory implements AutoCloseable {
 
   /// Creates the directory if needed and locks it.
   ///
-  /// @throws IOException if it cannot be used, another process uses it, or it was written by a
-  ///   release that this one does not understand; it is as it was then
+  /// @throws IOException if the directory is unusable, is in use by another process, or was written
+  ///     by an incompatible release; the directory is then unchanged
   public static NodeDirectory open(Path root) throws IOException {
     DurableFiles.createDirectories(root);
     FileChannel channel =
@@ -97,7 +97,7 @@ public final class NodeDirectory implements AutoCloseable {
     return root.resolve("stores");
   }
 
-  /// Returns where checkpoints lie while they are sent; emptied at each start.
+  /// Returns the directory of checkpoints that are being sent. It is emptied at each start.
   public Path outgoing() {
     return root.resolve("outgoing");
   }
@@ -113,7 +113,7 @@ public final class NodeDirectory implements AutoCloseable {
 
   /// Returns the identity as of the last start; empty for a node that belongs to no cluster yet.
   ///
-  /// @throws IOException if the file is damaged: the node must not guess who it is
+  /// @throws IOException if the file is damaged: the node must not guess its identity
   public Optional<NodeIdentity> identity() throws IOException {
     Path file = root.resolve(IDENTITY);
     if (!StrictFiles.exists(file)) {
@@ -142,7 +142,7 @@ public final class NodeDirectory implements AutoCloseable {
     return "%08x".formatted(crc.getValue());
   }
 
-  /// Counts a new start of a node that has an identity and makes it durable.
+  /// Increments the incarnation number, and persists the new identity.
   public NodeIdentity nextStart(NodeIdentity identity) {
     NodeIdentity next = identity.nextStart();
     try {
@@ -153,7 +153,7 @@ public final class NodeDirectory implements AutoCloseable {
     return next;
   }
 
-  /// Makes an identity durable.
+  /// Persists an identity.
   public void save(NodeIdentity identity) throws IOException {
     Properties properties = new Properties();
     properties.setProperty("cluster", identity.clusterId());
@@ -170,7 +170,7 @@ public final class NodeDirectory implements AutoCloseable {
     return stateFiles.read();
   }
 
-  /// Makes a cluster state durable, unless a later one has been since the directory was opened.
+  /// Persists a cluster state, unless a newer one has been saved since the directory was opened.
   public synchronized void saveState(ClusterState state) {
     if (saved != null && (saved.getVersion() > state.getVersion() || saved.equals(state))) {
       return;
@@ -184,8 +184,8 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns whether this node has ever held a replica of the shard: then its log must be there, or
-  /// the replica has forgotten what it acknowledged.
+  /// Returns whether this node has held a replica of the shard. If so, its log must exist, or the
+  /// replica has lost entries that it acknowledged.
   public boolean hasHeld(ShardId shard) {
     return isMarked("held", shard);
   }
@@ -203,7 +203,7 @@ public final class NodeDirectory implements AutoCloseable {
     return found;
   }
 
-  /// Forgets that this node has ever held a replica of the shard: it has been moved away.
+  /// Removes the marker files of a replica that has moved away.
   public void forget(ShardId shard) {
     try {
       Files.deleteIfExists(mark("repairing", shard));
@@ -213,23 +213,23 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /// Remembers that this node holds a replica of the shard.
+  /// Records that this node holds a replica of the shard.
   public void markHeld(ShardId shard) {
     var _ = mark("held", "the replica", shard);
   }
 
-  /// Returns whether a replacement of this node's replica of the shard was begun and not finished:
-  /// what is there must not vote.
+  /// Returns whether a rebuild of this node's replica of the shard is unfinished. Such a replica
+  /// must not vote.
   public boolean isRepairing(ShardId shard) {
     return isMarked("repairing", shard);
   }
 
-  /// Remembers that the replica is being replaced; returns false if it was known.
+  /// Records that the replica is being rebuilt. Returns false if that was already recorded.
   public boolean markRepairing(ShardId shard) {
     return mark("repairing", "the repair", shard);
   }
 
-  /// Forgets about a replacement that is finished.
+  /// Removes the marker file of a finished rebuild.
   public void repaired(ShardId shard) {
     try {
       if (Files.deleteIfExists(mark("repairing", shard))) {
@@ -265,7 +265,7 @@ public final class NodeDirectory implements AutoCloseable {
     return root.resolve(kind).resolve(shard.toString());
   }
 
-  /// Opens the durable bound of the node's clock.
+  /// Opens the persisted bound of the node's clock.
   ///
   /// @throws IOException if the node has an identity and its bound is damaged or missing
   public FileHlcBound hlcBound(PhysicalClock physical) throws IOException {

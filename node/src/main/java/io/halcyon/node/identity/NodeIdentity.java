@@ -3,10 +3,10 @@ package io.halcyon.node.identity;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 
-/// Who a node is, as its disk remembers: given once by the cluster, lost with the disk.
+/// A node's persisted identity. The cluster assigns it once, and it is lost with the disk.
 ///
-/// @param clusterId the cluster that it belongs to
-/// @param incarnation number of the current start, greater with every start; 0 before the first
+/// @param clusterId the cluster that the node belongs to
+/// @param incarnation increases with every start or rejoin; 0 before the first
 public record NodeIdentity(String clusterId, NodeId node, long incarnation) {
   public NodeIdentity {
     if (clusterId.isEmpty() || incarnation < 0) {

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class StateFiles {
   private static final int FILE_BYTES_MAX = 16 << 20;
 
-  /// Also the size up to which a state is saved whole, since a delta would cost the same.
+  /// Also the size up to which a state is saved in full, since a delta would cost the same.
   private static final int DELTA_BYTES_MAX = 16 << 10;
 
   private final Path snapshotFile;
   private final Path deltaFile;
-  // What the snapshot file is known to hold.
+  // The known content of the snapshot file.
   private @Nullable ClusterState snapshot;
 
   StateFiles(Path directory) {

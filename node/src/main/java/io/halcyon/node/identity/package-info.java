@@ -1,4 +1,4 @@
-/// What a node keeps about itself on disk: its ids, its incarnation and the bound of its clock.
+/// A node's persistent metadata: its ids, its incarnation and the bound of its clock.
 @NullMarked
 package io.halcyon.node.identity;
 

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this node's liveness lease: asks the system shard's leader for it again and again, and
-/// tells answers whether it holds (rule C3).
+/// Maintains this node's liveness lease (rule C3): renews it at the system shard's leader, and
+/// reports whether it is valid.
 ///
-/// Thread-safe. {@link #renew} blocks; it is called by a timer on threads of its own.
+/// Thread-safe. {@link #renew} blocks; a timer starts each call on a separate thread.
 public final class LeaseKeeper implements Serving.Lease {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
@@ -33,16 +33,17 @@ public final class LeaseKeeper implements Serving.Lease {
   private final Supplier<Pace.Reading> pace;
   private final Consumer<Incarnation> declaredDown;
   private final LeaseHolder holder = new LeaseHolder();
-  // The incarnation that was activated; null while joining. A grant from before does not let it
-  // serve.
+  // The activated incarnation; null while joining. A grant from before the activation does not
+  // allow serving.
   private volatile @Nullable Incarnation activated;
   // The registered incarnation; null while there is none.
   private final AtomicReference<@Nullable Incarnation> registered = new AtomicReference<>();
 
-  /// @param view gets the state of the system shard's leader with the lease, if it is behind
-  /// @param pace how fast this node is at the moment; told with every request
-  /// @param declaredDown called when the cluster has declared the registered incarnation down: the
-  ///   node must join again
+  /// @param view receives the system leader's cluster state with a renewal, if the view is out of
+  ///     date
+  /// @param pace supplies this node's current disk and network latency, which every request reports
+  /// @param declaredDown called when the cluster has declared the registered incarnation down; the
+  ///     node must then rejoin
   public LeaseKeeper(
       HlcClock clock,
       LongSupplier grantorsEpoch,
@@ -58,17 +59,17 @@ public final class LeaseKeeper implements Serving.Lease {
     this.declaredDown = declaredDown;
   }
 
-  /// The incarnation is registered: its lease is to be renewed from now on.
+  /// Records that the incarnation is registered. Its lease is renewed from now on.
   public void registered(Incarnation self) {
     registered.set(self);
   }
 
-  /// The incarnation is active: it may serve while it holds the lease (rule C3).
+  /// Records that the incarnation is active. Its lease counts as valid from now on (rule C3).
   public void activated(Incarnation self) {
     activated = self;
   }
 
-  /// Asks for the lease once; does nothing while no incarnation is registered.
+  /// Sends one renewal request. Does nothing while no incarnation is registered.
   public void renew() {
     Incarnation self = registered.get();
     if (self == null) {
@@ -76,7 +77,7 @@ public final class LeaseKeeper implements Serving.Lease {
     }
     Pace.Reading reading = pace.get();
     ClusterState known = view.current();
-    // Timed from before the request is sent, by the monotonic clock.
+    // The lease is timed on the monotonic clock, from before the request is sent.
     long request = holder.requestSent(clock.physical().monotonicNanos());
     RenewLeaseResponse response;
     try {
@@ -85,7 +86,7 @@ public final class LeaseKeeper implements Serving.Lease {
               RenewLeaseRequest.newBuilder()
                   .setNodeId(self.node().value())
                   .setIncarnation(self.number())
-                  // The epoch before the clock: see GrantorChange.
+                  // Read the epoch before the clock: see GrantorChange.
                   .setGrantorsEpoch(grantorsEpoch.getAsLong())
                   .setHlc(clock.tick())
                   .setWallMillis(clock.physical().millis())
@@ -129,7 +130,7 @@ public final class LeaseKeeper implements Serving.Lease {
     }
   }
 
-  /// Ends the session without joining again: the node is closing.
+  /// Ends the session without rejoining, because the node is closing.
   public void close() {
     registered.set(null);
     activated = null;

@@ -15,23 +15,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Measures how fast this node's disk and network are, so that the system shard's leader can
-/// compare it with the others.
+/// Measures this node's disk and network latency, so that the system shard's leader can compare it
+/// with that of other nodes.
 ///
-/// {@link #reading} is called by one thread at a time; the rest comes from event loops.
+/// {@link #reading} is called by one thread at a time; the other methods run on event loops.
 public final class Pace implements PeerService {
-  /// Apart from the numbers of Raft's messages.
+  /// The service number; distinct from those of Raft's messages.
   private static final int SERVICE = 200;
 
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final PeerMessage EMPTY = PeerMessage.of(new byte[0]);
 
-  /// How often logs have been forced to disk, and how long that took in all.
+  /// The number and total duration of log fsyncs.
   public record Syncs(long count, double nanos) {}
 
-  /// @param syncMicros mean time to force a log to disk since the last reading, or that of a stall;
-  ///   0: none was
-  /// @param peerMicros time of a message and its answer, for most of the other nodes; 0: not known
+  /// @param syncMicros the mean duration of a log fsync since the last reading, or the duration of
+  ///     a stall; 0 if there was no fsync
+  /// @param peerMicros the median round-trip time to the other nodes; 0 if unknown
   public record Reading(int syncMicros, int peerMicros) {}
 
   private final PeerTransport peers;
@@ -40,7 +40,7 @@ public final class Pace implements PeerService {
   private final Map<NodeId, Round> rounds = new ConcurrentHashMap<>();
   private Syncs last;
 
-  /// A message on its way to a peer, or the last one that was answered.
+  /// The probe that is in flight to a peer, or the last one that completed.
   private record Round(long sentNanos, long tookNanos, boolean answered) {}
 
   /// @param syncs reads the totals of all logs
@@ -57,10 +57,10 @@ public final class Pace implements PeerService {
     answer.ok(EMPTY);
   }
 
-  /// Returns what was measured since the last call, and begins to measure anew.
+  /// Returns the measurements since the last call, and starts new ones.
   ///
-  /// @param stalled for how long a log has been waiting for the disk: what does not end is in no
-  ///   mean
+  /// @param stalled how long a log has been waiting for the disk; the mean does not include an
+  ///     unfinished fsync
   public synchronized Reading reading(Duration stalled) {
     Syncs now = syncs.get();
     long count = now.count() - last.count();
@@ -72,7 +72,7 @@ public final class Pace implements PeerService {
     return new Reading((int) Math.min(Integer.MAX_VALUE, Math.ceil(micros)), peer);
   }
 
-  /// The lower median: one slow peer says nothing about this node.
+  /// Returns the lower median, so that one slow peer does not make this node look slow.
   private int peerMicros() {
     long now = clock.monotonicNanos();
     List<Long> times =
@@ -111,7 +111,7 @@ public final class Pace implements PeerService {
 
           @Override
           public void failed(PeerFailure failure) {
-            // Whether a peer is there at all is another's business.
+            // Detecting a dead peer is not this class's job.
             rounds.remove(peer, sent);
           }
         });

@@ -12,7 +12,7 @@ import java.time.Duration;
 /// Thread-safe.
 public record ServingLease(Serving.Lease liveness, TimestampLeases timestamps)
     implements Serving.Lease {
-  /// The session of an operation that began under the timestamp lease alone and so needs no check
+  /// The session of an operation that began under the timestamp lease alone, and so needs no check
   /// at its end. Liveness sessions are positive.
   private static final long NO_SESSION = -1;
 
@@ -28,7 +28,8 @@ public record ServingLease(Serving.Lease liveness, TimestampLeases timestamps)
         && (!grantors.enabled() || timestamps.valid());
   }
 
-  /// The liveness lease vouches for the wall clock, by which a follower judges staleness.
+  /// Checks the liveness lease. It vouches for the wall clock, by which a follower judges
+  /// staleness.
   @Override
   public boolean validForFollower() {
     return liveness.valid();

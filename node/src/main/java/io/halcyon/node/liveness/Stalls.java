@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds logs that do not get to the disk. Raft does not: their leader goes on sending heartbeats,
-/// and commits nothing that it has not synced itself.
+/// Detects logs whose writes do not reach the disk. Raft does not detect them: the leader keeps
+/// sending heartbeats, but commits nothing that it has not synced itself.
 ///
 /// Thread-safe.
 public final class Stalls {
-  /// How often {@link #look} is to be called.
+  /// The interval between calls of {@link #look}.
   public static final Duration LOOK = Duration.ofMillis(250);
 
-  /// From then on another leader costs less than waiting does. Four looks, of which some may come
-  /// early.
+  /// After this long, changing the leader costs less than waiting. It spans four checks, some of
+  /// which may run early.
   private static final Duration STALLED = Duration.ofMillis(900);
 
-  /// An entry that was not on the disk at each look of some time.
+  /// An entry that has been unsynced at every check for `nanos`.
   private record Wait(long index, long nanos) {}
 
   private Map<ShardId, Wait> waits = Map.of();
@@ -30,9 +30,9 @@ public final class Stalls {
 
   /// Returns the shards whose logs are stalled.
   ///
-  /// @param unsynced of each shard the first entry that is not on the disk; 0 if there is none
+  /// @param unsynced each shard's first unsynced entry; 0 if there is none
   public synchronized List<ShardId> look(Map<ShardId, Long> unsynced, long nowNanos) {
-    // While the whole process stood still, the disk was not to blame.
+    // A pause of the whole process does not count against the disk.
     long passed = Math.min(nowNanos - lookedNanos, LOOK.toNanos());
     Map<ShardId, Wait> still = new HashMap<>();
     unsynced.forEach((shard, index) -> {
@@ -50,15 +50,15 @@ public final class Stalls {
         .toList();
   }
 
-  /// Returns for how long an entry has been waiting at least, as of the last look.
+  /// Returns a lower bound of the longest wait of an entry, as of the last check.
   public synchronized Duration longest() {
     return Duration.ofNanos(waits.values().stream().mapToLong(Wait::nanos).max().orElse(0));
   }
 
-  /// Returns the voter that should lead in place of a stalled leader: one that has on its disk what
-  /// this one waits for. Where all disks hang there is none, and nothing to be gained.
+  /// Returns the voter that should replace a stalled leader: one that has synced the entry that the
+  /// leader waits for. If all disks hang there is none, and a transfer would not help.
   ///
-  /// @param membership as the stalled replica knows it; only a leader knows of followers
+  /// @param membership as the stalled replica knows it; only a leader tracks followers
   public static Optional<NodeId> heir(LogStatus.Membership membership, long unsynced) {
     return membership.followers().stream()
         .filter(follower -> membership.members().contains(follower.node()))

@@ -1,4 +1,5 @@
-/// The shell around txn's liveness: renewing the lease, and how answers check it (C3).
+/// Runs the liveness protocol of module `txn` on a node: renews the liveness lease (C3), decides
+/// which lease a replica needs in order to serve (C4), and measures latency and disk stalls.
 @NullMarked
 package io.halcyon.node.liveness;
 

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives a new node its identity: by creating a cluster, by being taken into one that is being
-/// created, or by finding one to join.
+/// Gives a new node its identity: the node creates a cluster, is invited into one that is being
+/// created, or finds one to join.
 ///
-/// Creation is idempotent: the creator decides the whole first state, makes it durable, and hands
-/// it to the other first nodes again and again, after restarts too, until each has it. Two creators
-/// cannot meet: only the node whose address sorts first creates, and only while nobody belongs to a
+/// Creation is idempotent. The creator decides the whole initial state, persists it, and resends it
+/// to the other initial nodes until each has it, also after restarts. There cannot be two creators:
+/// only the node whose address sorts first creates, and only while no contacted node belongs to a
 /// cluster.
 ///
 /// {@link #find} runs on one thread; the other methods are called by RPC threads.
@@ -36,10 +36,10 @@ public final class Bootstrap {
   private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
   private static final long PAUSE_MILLIS = 250;
 
-  /// What a new node found.
+  /// The result of a new node's discovery.
   ///
-  /// @param identity null if it must register with the cluster to get one
-  /// @param state what is known of the cluster: at least the addresses of some nodes
+  /// @param identity null if the node must register with the cluster to get one
+  /// @param state the known cluster state, with at least the addresses of some nodes
   public record Found(@Nullable NodeIdentity identity, @Nullable ClusterState state) {}
 
   private final MembershipConfig config;
@@ -48,7 +48,7 @@ public final class Bootstrap {
   private final HelloResponse self;
   private final CompletableFuture<NodeIdentity> invited = new CompletableFuture<>();
 
-  /// @param self this node's addresses, as others reach it
+  /// @param self this node's advertised addresses
   public Bootstrap(
       MembershipConfig config, NodeDirectory directory, Peers peers, HelloResponse self) {
     this.config = config;
@@ -57,7 +57,7 @@ public final class Bootstrap {
     this.self = self;
   }
 
-  /// Takes the place in a cluster that its creator has kept for this node.
+  /// Accepts the identity that a cluster's creator has reserved for this node.
   ///
   /// @return false if this node belongs to another cluster or has another id
   public synchronized boolean invite(CreateSystemReplicaRequest request) {
@@ -78,7 +78,7 @@ public final class Bootstrap {
     }
   }
 
-  /// Returns the identity that a cluster's creator has given to this node, if it has.
+  /// Returns the identity that a cluster's creator has assigned to this node, if any.
   public Optional<NodeIdentity> invitation() {
     return Optional.ofNullable(invited.getNow(null));
   }
@@ -121,8 +121,8 @@ public final class Bootstrap {
     }
   }
 
-  /// Returns the answers of those that are named as first contacts, this node's own if it is one of
-  /// them: one that is not may join a cluster, and never founds one.
+  /// Returns the responses of the nodes in the join list, including this node's own if it is
+  /// listed. A node that is not listed may join a cluster, but never creates one.
   private List<HelloResponse> greetAll() {
     List<HelloResponse> answers = new ArrayList<>();
     if (config.join().isEmpty() || config.join().contains(self.getRpcAddress())) {
@@ -177,7 +177,7 @@ public final class Bootstrap {
     return new Found(identity, state);
   }
 
-  /// Hands the first state to those first nodes that do not have it yet.
+  /// Sends the initial state to the initial nodes that do not have it yet.
   ///
   /// @return whether all have it
   public boolean inviteOthers(ClusterState state, NodeId own) {

@@ -21,10 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// This process's copy of the cluster's state. It may be late and is only advice: whatever matters
-/// is checked again by a shard's own records (R1) or by the system shard.
+/// This process's cached copy of the cluster state. It may be stale and is only advisory: a shard's
+/// own records (R1) or the system shard recheck everything that matters.
 ///
-/// Thread-safe. Listeners are called one state after the other, in order of version.
+/// Thread-safe. Listeners receive the states one at a time, in version order.
 public final class ClusterView {
   /// Covers the changes between two lease renewals. States share their unchanged records.
   private static final int RECENT_STATES_MAX = 16;
@@ -36,7 +36,7 @@ public final class ClusterView {
   private final List<Consumer<ClusterState>> listeners = new CopyOnWriteArrayList<>();
   private volatile Indexed indexed = new Indexed(ClusterState.getDefaultInstance(), Map.of());
 
-  /// Takes a state in if it is newer than the current one.
+  /// Adopts a state if it is newer than the current one.
   public synchronized void offer(ClusterState state) {
     if (state.getVersion() > current().getVersion()) {
       Map<Integer, ShardRecord> shards = HashMap.newHashMap(state.getShardsCount());
@@ -67,7 +67,7 @@ public final class ClusterView {
 
   /// Calls the listener with the current state, if there is one, and with every later one.
   ///
-  /// @return ends the subscription
+  /// @return a task that ends the subscription
   public synchronized Runnable listen(Consumer<ClusterState> listener) {
     listeners.add(listener);
     if (current().getVersion() > 0) {
@@ -84,14 +84,14 @@ public final class ClusterView {
     return Optional.ofNullable(indexed.shards().get(id.value()));
   }
 
-  /// Returns where a node listens for its peers; null while unknown. Not resolved.
+  /// Returns a node's unresolved peer address; null while it is unknown.
   public @Nullable InetSocketAddress raftAddress(NodeId id) {
     return node(id).map(NodeRecord::getRaftAddress).map(ClusterView::parse).orElse(null);
   }
 
-  /// Returns where to reach a node for messages between peers; null while that is unknown, and when
-  /// another node has come to that address since this one went down: a machine that lost its disk
-  /// comes back under a new id.
+  /// Returns the address for peer messages to a node. Returns null while it is unknown, or if
+  /// another node has taken the address since this one went down: a machine that lost its disk
+  /// returns under a new id.
   @Nullable InetSocketAddress dialAddress(NodeId id) {
     return node(id)
         .filter(node -> member(node) || !taken(node))
@@ -99,7 +99,8 @@ public final class ClusterView {
         .orElse(null);
   }
 
-  /// Returns the places to try for that: where the node has said that it is, then its name.
+  /// Returns the peer addresses to try, in order: the node's advertised IP address, then its host
+  /// name.
   public List<InetSocketAddress> dialAddresses(NodeId id, AddressBook book) {
     InetSocketAddress named = dialAddress(id);
     if (named == null) {
@@ -121,8 +122,8 @@ public final class ClusterView {
         || node.getLiveness() == NodeRecord.Liveness.JOINING;
   }
 
-  /// Returns whether a node's replica of a shard is one that counts; it is not while it is on its
-  /// way there.
+  /// Returns whether the shard's record lists a replica on the node. A replica that is still moving
+  /// there is not listed.
   public boolean hosts(NodeId node, ShardId shard) {
     return Lists.any(
         shard(shard).map(ShardRecord::getReplicasList).orElse(List.of()),
@@ -131,7 +132,7 @@ public final class ClusterView {
 
   /// Parses `host:port` without resolving the host.
   ///
-  /// @throws IllegalArgumentException if it is not one
+  /// @throws IllegalArgumentException if the address is malformed
   public static InetSocketAddress parse(String address) {
     return HostPort.parse(address).unresolved();
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the cluster that an incarnation has given up its lease, so that nobody waits for that to
-/// run out.
+/// Notifies the cluster that an incarnation has released its liveness lease, so that other nodes
+/// need not wait for its expiry.
 public final class Farewell {
   private static final Logger log = LoggerFactory.getLogger(Farewell.class);
   private static final int TRIES = 15;
@@ -18,10 +18,10 @@ public final class Farewell {
 
   private Farewell() {}
 
-  /// Blocks until it has been heard, or has been tried often enough.
+  /// Blocks until the system leader has acknowledged the notice, or the retries are exhausted.
   public static void say(Incarnation self, SystemLeaderCalls leader, HlcClock clock)
       throws InterruptedException {
-    // Whoever has taken the system shard over from this node may not be in office yet.
+    // This node's successor as the system shard's leader may not be ready yet.
     for (int tries = 1; !heard(self, leader, clock); tries++) {
       if (tries == TRIES) {
         log.atInfo().log("left without a farewell: the lease runs out by itself");

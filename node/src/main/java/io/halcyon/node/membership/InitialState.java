@@ -17,8 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The state with which a cluster begins: its first nodes, the system shard and the data shards on
-/// them, the first ring.
+/// Builds the initial cluster state: the first nodes, the system shard and the data shards on them,
+/// and the first ring.
 final class InitialState {
   private InitialState() {}
 

@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// The shell around {@link JoinHandshake}: carries its effects out by RPC and feeds the answers
-/// back, until the node is active.
+/// Drives a {@link JoinHandshake}: performs its effects by RPC and feeds the responses back, until
+/// the node is active.
 ///
-/// {@link #run} blocks on one thread; answers come from the pool's threads through a queue.
+/// {@link #run} blocks on one thread; the pool's threads deliver responses through a queue.
 public final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
   private static final long TICK_MILLIS = 300;
@@ -52,10 +52,11 @@ public final class Joining {
   private final RunningCalls calls;
   private @Nullable Set<Incarnation> lastMembers;
 
-  /// @param registration what to register with; asked at each attempt for a fresh clock
-  /// @param registered called when the registration is committed: the lease must be renewed from
-  ///   then
-  /// @param pool runs the RPCs; unbounded threads
+  /// @param registration supplies the request; called for each attempt, to get a fresh clock
+  ///     reading
+  /// @param registered called when the registration has committed; the lease must be renewed from
+  ///     then on
+  /// @param pool runs the RPCs; must have unbounded threads
   public Joining(
       Incarnation self,
       Supplier<RegisterRequest> registration,
@@ -79,9 +80,9 @@ public final class Joining {
     this.calls = new RunningCalls(pool);
   }
 
-  /// Joins the cluster; returns when this incarnation is active.
+  /// Joins the cluster, and returns when this incarnation is active.
   ///
-  /// @return false if it was declared down on the way: begin again with a new incarnation
+  /// @return false if it was declared down meanwhile; the caller must retry with a new incarnation
   public boolean run() throws InterruptedException {
     Runnable unsubscribe = view.listen(this::learn);
     try {
@@ -108,7 +109,7 @@ public final class Joining {
     }
   }
 
-  /// Notices members that went down or were superseded.
+  /// Detects members that went down or were superseded.
   private synchronized void learn(ClusterState state) {
     Set<Incarnation> now = new HashSet<>(SystemLeader.members(state));
     if (lastMembers != null) {
@@ -120,7 +121,8 @@ public final class Joining {
     lastMembers = now;
   }
 
-  /// A member may have left between the registration's answer and its taking effect here.
+  /// Detects members that left after the registration's response was built, but before it was
+  /// processed here.
   private void noticeLeft() {
     Set<Incarnation> present = new HashSet<>(SystemLeader.members(view.current()));
     for (Incarnation member : handshake.waitingFor()) {
@@ -134,8 +136,8 @@ public final class Joining {
     for (Effect effect : handshake.step(input)) {
       switch (effect) {
         case Effect.Register(long attempt) -> calls.once(effect, () -> register(attempt));
-        // The floor and the table were made for this incarnation at its start and know the members
-        // from the state that the registration returned.
+        // The floor and the member table were created when this incarnation started. They know the
+        // members from the state that the registration returned.
         case Effect.Begin _ -> {}
         case Effect.Introduce introduce -> calls.once(effect, () -> introduce(introduce));
         case Effect.MergeHlc(Incarnation member, long hlc) -> {
@@ -162,7 +164,8 @@ public final class Joining {
       view.offer(response.getState());
       Set<Incarnation> others = new HashSet<>(SystemLeader.members(response.getState()));
       if (!others.remove(self)) {
-        // Declared down since an earlier, unanswered registration: this number is spent.
+        // Declared down after an earlier registration whose response was lost. This incarnation
+        // number cannot be reused.
         inputs.add(new Input.Down(self));
         return;
       }
@@ -172,7 +175,7 @@ public final class Joining {
       registered.run();
       inputs.add(new Input.Registered(attempt, self, others));
     } catch (HalcyonException e) {
-      // What a retry cannot help needs an operator.
+      // An error that a retry cannot fix needs an operator.
       log.atLevel(e.failure() instanceof Failure.Invalid ? Level.WARN : Level.DEBUG)
           .addKeyValue("failure", e.failure().message())
           .log("not registered yet");

@@ -13,15 +13,15 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.txn.member.MemberTable;
 import java.util.List;
 
-/// The member's side of C3 around {@link MemberTable}: takes in the cluster's state and
-/// introductions, and keeps the floor set by them.
+/// Drives a {@link MemberTable}, the member's side of C3: feeds it cluster states and
+/// introductions, which maintain the floor's member set.
 ///
-/// Thread-safe: one lock around the table.
+/// Thread-safe: one lock guards the table.
 public final class Members {
   private final HlcClock clock;
   private final FloorKeeper floor;
   private final Runnable selfDown;
-  // Both guarded by this object's lock; replaced when the node joins again.
+  // Both guarded by this object's lock; replaced when the node rejoins.
   private Incarnation self;
   private MemberTable table;
 
@@ -45,7 +45,7 @@ public final class Members {
     return self;
   }
 
-  /// Takes in the cluster's state.
+  /// Updates the member table from a cluster state.
   public void learn(ClusterState state) {
     for (NodeRecord node : state.getNodesList()) {
       if (node.getIncarnation() == 0) {
@@ -60,9 +60,10 @@ public final class Members {
     }
   }
 
-  /// Takes a newcomer into the floor set, merges its clock, and only then answers.
+  /// Adds a joining node to the floor's member set and merges its clock, and only then responds.
   ///
-  /// @throws HalcyonException if the newcomer is no member any more, or its clock is too far off
+  /// @throws HalcyonException if the joining node is no longer a member, or its clock is too far
+  ///     ahead
   public IntroduceResponse introduced(IntroduceRequest request) {
     Incarnation newcomer =
         new Incarnation(new NodeId(request.getNodeId()), request.getIncarnation());

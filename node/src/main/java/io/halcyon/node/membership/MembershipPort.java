@@ -13,12 +13,12 @@ import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 
-/// What other nodes may ask of this one about membership. Calls may block; they throw
+/// The membership requests that this node serves for other nodes. Calls may block; they throw
 /// `HalcyonException`.
 public interface MembershipPort {
   HelloResponse hello();
 
-  /// @return false if this node has another place already
+  /// @return false if this node already has another identity
   boolean invite(CreateSystemReplicaRequest request);
 
   RegisterResponse register(RegisterRequest request);

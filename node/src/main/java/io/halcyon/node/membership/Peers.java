@@ -22,8 +22,8 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import java.util.function.Consumer;
 
-/// What a node asks of other nodes about membership, by address. Calls block for a bounded time and
-/// throw `HalcyonException`; `NotLeader` names the leader if it is known.
+/// Sends requests to other nodes, by address. Calls block for a bounded time and throw
+/// `HalcyonException`; `NotLeader` names the leader if it is known.
 public interface Peers {
   HelloResponse hello(String address, HelloRequest request);
 
@@ -39,22 +39,21 @@ public interface Peers {
 
   LeaveResponse leave(String address, LeaveRequest request);
 
-  /// Asks a shard's leader for a step of replacing a damaged replica.
+  /// Requests one step of replacing or moving a replica.
   void replaceReplica(String address, ReplaceReplicaRequest request);
 
-  /// Asks for a step of moving tokens between shards; may take as long as it takes to copy some
-  /// megabytes.
+  /// Requests one step of a token move. May take as long as copying several megabytes.
   MoveTokensResponse moveTokens(String address, MoveTokensRequest request);
 
-  /// Has a replica go on hashing a snapshot, for about a second.
+  /// Makes a replica continue hashing a snapshot, for about a second.
   HashReplicaResponse hashReplica(String address, HashReplicaRequest request);
 
-  /// Returns what a node says of its own replicas, without the cluster state.
+  /// Returns a node's report on its own replicas, without the cluster state.
   GetClusterResponse cluster(String address);
 
-  /// Follows another node's view of the cluster until the returned task is run or the stream
+  /// Streams another node's view of the cluster until the returned task is run or the stream
   /// breaks.
   ///
-  /// @param broken called once when the stream ends by itself
+  /// @param broken called once if the stream ends without being stopped
   Runnable watchCluster(String address, Consumer<ClusterState> state, Runnable broken);
 }

@@ -4,10 +4,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// Runs calls in the background, each at most once at a time: a retry by the clock must not double
-/// one that is merely slow.
+/// Runs calls in the background, with at most one in flight per key. A timed retry must not
+/// duplicate a call that is merely slow.
 ///
-/// Thread-safe. What waits is bounded by the number of different calls.
+/// Thread-safe. The number of distinct keys bounds the calls in flight.
 final class RunningCalls {
   private final Executor pool;
   private final Set<Object> running = ConcurrentHashMap.newKeySet();
@@ -16,9 +16,9 @@ final class RunningCalls {
     this.pool = pool;
   }
 
-  /// Starts a call, unless an equal one is running.
+  /// Starts a call, unless one with an equal key is in flight.
   ///
-  /// @param call what is called for, by value
+  /// @param call the key, compared by value
   void once(Object call, Runnable action) {
     if (running.add(call)) {
       pool.execute(() -> {

@@ -24,10 +24,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the system shard's leader for a call: follows hints, then tries everyone known once.
+/// Sends calls to the system shard's leader. It follows leader hints, then tries every known
+/// address once.
 ///
-/// Whoever has not answered an earlier call yet comes last: a leader that hangs must not cost each
-/// call its patience, or the lease runs out although another leader is there.
+/// An address that has an earlier call in flight is tried last. Otherwise a hung leader would cost
+/// each call a full timeout, and the lease would expire although a new leader is available.
 ///
 /// Thread-safe; calls block.
 public final class SystemLeaderCalls {
@@ -60,7 +61,7 @@ public final class SystemLeaderCalls {
     return call(peers::leave, request);
   }
 
-  /// Another node is known to lead now: it is asked first from now on.
+  /// Records a new leader, which later calls try first.
   public void ledBy(NodeId leader) {
     view.node(leader).map(NodeRecord::getRpcAddress).ifPresent(address -> lastGood = address);
   }
@@ -83,7 +84,7 @@ public final class SystemLeaderCalls {
       } catch (HalcyonException e) {
         last = e;
         if (e.failure() instanceof Failure.NotLeader(ShardId _, NodeId hint) && hint != null) {
-          // The leader next, before the others, unless it is the one that does not answer.
+          // Try the hinted leader next, unless it has a call in flight.
           int next = i + 1;
           view.node(hint)
               .map(NodeRecord::getRpcAddress)

@@ -4,34 +4,35 @@ import com.google.protobuf.ByteString;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 
-/// How far the records of one movement are copied, and what is to be copied next
+/// Tracks how far the records of one token move have been copied, and picks what to copy next
 /// (docs/internals/rebalancing.md#moving-tokens).
 ///
-/// A copy is a series of slices, each of them written whole before the next is read. A slice either
-/// walks on through the source's store, or catches up with what was written there since it is
-/// followed. Only the walk is throttled: the rest is as much as clients write, and the source can
-/// note only so much of it.
+/// A copy is a series of slices; each is written completely before the next is read. A slice either
+/// continues the walk through the source's store, or catches up with the *touched* records, which
+/// were written since tracking began. Only the walk is throttled: catching up must keep up with
+/// clients, and the source can track only a limited number of records.
 ///
 /// Owned by the mover's thread.
 final class CopyProgress {
-  /// What the target copies between two looks at the operator's wishes, at most.
+  /// The most that the target copies between two checks of the operator's settings.
   private static final long SLICE_BYTES = 16 << 20;
 
-  /// So few records are copied in no time while nobody serves their tokens.
+  /// This many records are copied quickly enough while their tokens are unavailable.
   private static final int TOUCHED_FEW = 500;
 
-  /// If writers are faster than the copy, more are put up with, by and by up to this many.
+  /// If writers outpace the copy, the threshold for the handover rises gradually up to this.
   private static final int TOUCHED_MAX = 50_000;
 
   private static final int ROUNDS_PATIENT = 4;
 
-  /// The walk waits for more than these.
+  /// The walk pauses while there are more touched records than this.
   private static final int TOUCHED_MANY = 2_000;
 
-  /// After so many sessions that have copied nothing, another replica of the source is tried.
+  /// After this many sessions that copied nothing, another replica of the source is tried.
   private static final int FRUITLESS_MAX = 10;
 
-  /// The same after so many hand-overs that came to nothing: each has kept clients waiting.
+  /// Another replica is also tried after this many failed handovers, since each has blocked
+  /// clients.
   private static final int RELEASES_MAX = 3;
 
   private final String source;
@@ -47,8 +48,8 @@ final class CopyProgress {
   private long walkBegunNanos;
   private long walkBytes;
 
-  /// @param source address of the node whose replica is followed
-  /// @param followedSince the attempt in which that began
+  /// @param source the address of the node whose replica is copied
+  /// @param followedSince the attempt in which that replica began tracking writes
   CopyProgress(String source, int followedSince) {
     this.source = source;
     this.followedSince = followedSince;
@@ -66,17 +67,17 @@ final class CopyProgress {
     return bytes;
   }
 
-  /// Takes note of a new session; returns whether it should go on from here.
+  /// Records a new session, and returns whether it should resume from this progress.
   boolean resumes() {
     return fruitless++ < FRUITLESS_MAX && releases < RELEASES_MAX;
   }
 
-  /// Takes note that the source has given the tokens up.
+  /// Records that the source has released the tokens.
   void released() {
     releases++;
   }
 
-  /// Returns how long there is nothing to do, in nanoseconds.
+  /// Returns how long the throttle pauses the copy, in nanoseconds.
   ///
   /// @param limit bytes per second; 0 for none
   long idleNanos(long nowNanos, long limit) {
@@ -89,7 +90,7 @@ final class CopyProgress {
         : Math.max(0, (long) (walkBytes * 1e9 / limit) - (nowNanos - walkBegunNanos));
   }
 
-  /// Makes a request one for the next slice.
+  /// Fills in a request for the next slice.
   MoveTokensRequest.Builder next(MoveTokensRequest.Builder copy, long nowNanos, long limit) {
     boolean walks = !walked && touched <= TOUCHED_MANY && owedNanos(nowNanos, limit) == 0;
     return copy.setSourceAddress(source)
@@ -99,9 +100,9 @@ final class CopyProgress {
         .setBytesMax(walks && limit > 0 ? Math.min(limit, SLICE_BYTES) : SLICE_BYTES);
   }
 
-  /// Takes note of a slice that the target has written.
+  /// Records a slice that the target has written.
   ///
-  /// @param begunNanos when it was asked for
+  /// @param begunNanos when the slice was requested
   /// @return whether so little is left that the tokens may be handed over
   boolean copied(
       MoveTokensRequest.Builder asked, MoveTokensResponse part, long begunNanos, long limit) {

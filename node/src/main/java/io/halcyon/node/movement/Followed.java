@@ -15,8 +15,9 @@ import io.halcyon.txn.movement.Session;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A replica of the source whose records are being copied. Any replica will do, leader or not: what
-/// it has applied after it has given the tokens up is complete.
+/// The replica from which a token move copies, with the tracking of records that are written
+/// meanwhile. It need not be the leader: any replica's data is complete once it has applied the
+/// release of the tokens.
 ///
 /// Thread-safe; calls block on the store.
 final class Followed {
@@ -29,7 +30,7 @@ final class Followed {
   private final TouchedRecords touched;
   private volatile boolean read = true;
 
-  /// Keeps a reader of a session that is over from taking what the next one needs.
+  /// Keeps a reader of an ended session from consuming records that the next session needs.
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -52,7 +53,8 @@ final class Followed {
     return new Followed(session, replica, store, store.follow(tokens));
   }
 
-  /// Nobody serves the tokens from their release until the followed replica has applied that.
+  /// Rejects a lagging replica. The tokens are unavailable from their release until this replica
+  /// has applied it.
   private static void requireKeepingUp(Replica replica) {
     if (replica.problem() != null || replica.behind()) {
       throw new HalcyonException(
@@ -64,9 +66,9 @@ final class Followed {
     return begun.move();
   }
 
-  /// Returns whether anybody has read since this was asked last.
+  /// Returns whether there has been a read since the last call.
   ///
-  /// @param waits whether nobody is to read at the moment, which counts as a read
+  /// @param waits whether the move is paused, which counts as a read
   boolean needed(boolean waits) {
     boolean needed = read || waits;
     read = waits;
@@ -77,8 +79,8 @@ final class Followed {
     store.unfollow(touched);
   }
 
-  /// Goes on in a later session, if this is what was begun in an attempt of the same movement and
-  /// has missed nothing; returns whether it does.
+  /// Resumes in a later session, if tracking began in attempt `since` of the same move and has
+  /// missed no write. Returns whether it resumed.
   boolean resume(Session later, int since) {
     lock.lock();
     try {
@@ -97,10 +99,10 @@ final class Followed {
     }
   }
 
-  /// Returns a page of all records, or of those written since they were read.
+  /// Returns a page of all records, or of those written since they were last read.
   ///
-  /// @throws HalcyonException with `Unavailable` if the replica is not as far as asked, or if what
-  ///   was written has been lost track of: then everything has to be copied anew
+  /// @throws HalcyonException with `Overloaded` if the replica has not caught up, or with
+  ///     `Unavailable` if the tracking is incomplete; the copy must then restart
   MoveTokensResponse read(MoveTokensRequest request, Session asked) {
     read = true;
     lock.lock();
@@ -124,7 +126,7 @@ final class Followed {
           new Failure.Overloaded("the replica has yet to give the tokens up", LOOK_AGAIN));
     }
     if (request.getTouched() && request.getEpoch() == 0) {
-      // By this answer the mover decides on the release.
+      // The mover decides on the release from this response.
       requireKeepingUp(replica);
     }
     RecordPage page =
@@ -136,8 +138,8 @@ final class Followed {
         MoveTokensResponse.newBuilder()
             .setTouched(touched.size())
             .setMore(next != null)
-            // After it was read: each replica drops what is old in its own time, also once it has
-            // given the tokens up.
+            // Read after the page: each replica collects garbage on its own schedule, even after it
+            // has released the tokens.
             .setHistoryFrom(store.gcHorizon())
             .setForgottenBeforeMillis(store.forgottenBeforeMillis());
     if (next != null) {

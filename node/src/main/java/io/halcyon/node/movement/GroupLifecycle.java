@@ -164,7 +164,8 @@ public final class GroupLifecycle {
     return oldest;
   }
 
-  /// The group's number is reused afterwards, so its shards must have stopped serving (R1).
+  /// Deletes a group's shards and rule. The group's number is reused afterwards, so its shards must
+  /// have stopped serving (R1).
   private void delete(ClusterState state, PlacementRule rule) {
     int group = rule.getGroup();
     try {
@@ -207,7 +208,7 @@ public final class GroupLifecycle {
     return 2 * lost >= hosts.size();
   }
 
-  /// Has a shard adopt a ring, and returns a bound on all that it served before (C1).
+  /// Makes a shard adopt a ring, and returns a bound on all timestamps that it served before (C1).
   private long own(ClusterState state, int shard, RingRecord ring) {
     return calls
         .leader(

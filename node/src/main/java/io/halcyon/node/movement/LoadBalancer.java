@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has virtual nodes move from a shard that has been much busier than the others for long; works at
-/// the system shard's leader. The change is one like an operator's: it can be watched, slowed,
+/// Moves virtual nodes away from a shard that has long been much busier than the others. Runs at
+/// the system shard's leader. Like an operator's ring change, the move can be monitored, throttled,
 /// paused and undone.
 ///
 /// {@link #round} is called by one thread at a time.
 public final class LoadBalancer {
   private static final Logger log = LoggerFactory.getLogger(LoadBalancer.class);
 
-  /// Nobody has asked for the copying: it must not be felt.
+  /// No operator requested the copy, so it must not disturb clients.
   private static final long BYTES_PER_SECOND = 16 << 20;
 
   private final TokenMover.Records records;
@@ -44,7 +44,7 @@ public final class LoadBalancer {
     this.after = after;
   }
 
-  /// Looks at the load, and begins to move what has been uneven for long enough.
+  /// Checks the load, and starts a move if it has been uneven for long enough.
   public void round() {
     ClusterState state = records.current();
     Optional<Ring> better =
@@ -82,7 +82,7 @@ public final class LoadBalancer {
     }
   }
 
-  /// Returns the requests a second for each virtual node. What a node does not tell is missing.
+  /// Returns the requests per second of each virtual node, omitting nodes that do not respond.
   private Map<Long, Double> rates(ClusterState state) {
     Map<Long, Double> rates = new HashMap<>();
     for (NodeRecord node : state.getNodesList()) {

@@ -12,24 +12,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Which virtual nodes the busiest shard of a placement group should give to the idlest one. Pure.
+/// Chooses the virtual nodes that the busiest shard of a placement group should give to the least
+/// busy one. Pure.
 final class LoadPlan {
-  /// Requests a second below which no shard is too busy for anything.
+  /// The requests per second below which a shard never counts as busy.
   static final double RATE_MIN = 1_000;
 
-  /// Times the mean that a shard must have. What is moved then brings it down to the mean, so that
-  /// nothing moves back soon.
+  /// A shard counts as busy at this multiple of the mean load. A move then brings it down to the
+  /// mean, so that nothing moves back soon.
   private static final double UNEVEN = 1.5;
 
-  /// A change that takes less than this part of what is too much is not worth the copying: what
-  /// makes the shard busy is one virtual node, or one key, that would be as busy elsewhere.
+  /// A move that removes less than this fraction of the excess load is not worth the copy. The load
+  /// then comes from one virtual node or key, which would be as hot on another shard.
   private static final double GAIN_MIN = 0.25;
 
   private LoadPlan() {}
 
-  /// Returns the ring in which load is more even; empty if it is even enough, or cannot be.
+  /// Returns a ring with more even load; empty if the load is even enough or cannot be improved.
   ///
-  /// @param rates requests a second for each virtual node, by its first token
+  /// @param rates the requests per second of each virtual node, by its first token
   static Optional<Ring> better(Ring ring, Map<Long, Double> rates) {
     return ring.groups().stream().flatMap(group -> better(ring, group, rates).stream()).findFirst();
   }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Asks shards for steps of a movement. Thread-safe; calls block.
+/// Sends the steps of a token move or split to shards. Thread-safe; calls block.
 final class MoveCalls {
   private final Peers peers;
 
@@ -21,15 +21,15 @@ final class MoveCalls {
     this.peers = peers;
   }
 
-  /// What a node has answered, and its address.
+  /// A node's response and its address.
   record Answer(MoveTokensResponse response, String address) {}
 
-  /// Asks a shard's leader, whoever that is.
+  /// Sends a request to a shard's leader, trying each replica until one leads.
   MoveTokensResponse leader(ClusterState state, int shard, MoveTokensRequest.Builder request) {
     return findLeader(state, shard, request).response();
   }
 
-  /// The same, and says who it is.
+  /// Like {@link #leader}, but also returns the leader's address.
   Answer findLeader(ClusterState state, int shard, MoveTokensRequest.Builder request) {
     HalcyonException last = null;
     for (NodeRecord host : hosts(state, shard)) {
@@ -38,7 +38,7 @@ final class MoveCalls {
         return new Answer(peers.moveTokens(address, request.setShard(shard).build()), address);
       } catch (HalcyonException e) {
         if (!(e.failure() instanceof Failure.NotLeader)) {
-          // It may have been begun, and must not be done twice.
+          // The step may have started, and must not run twice.
           throw e;
         }
         last = e;
@@ -47,10 +47,10 @@ final class MoveCalls {
     throw last == null ? nobody(shard) : last;
   }
 
-  /// Asks a replica of a shard, whichever is there; returns its address.
+  /// Sends a request to the first replica of a shard that accepts it, and returns its address.
   ///
-  /// @param preferred address of the node to ask first; then come the least preferred leaders
-  /// @param avoided address of the one to ask last in any case
+  /// @param preferred the address to try first; the least preferred leaders follow
+  /// @param avoided the address to try last in any case
   String anybody(
       ClusterState state,
       int shard,
@@ -72,7 +72,7 @@ final class MoveCalls {
     throw last == null ? nobody(shard) : last;
   }
 
-  /// Asks the replica of a shard at one node.
+  /// Sends a request to the shard's replica on one node.
   MoveTokensResponse at(String address, int shard, MoveTokensRequest.Builder request) {
     return peers.moveTokens(address, request.setShard(shard).build());
   }

@@ -42,7 +42,7 @@ public final class Purger {
   /// Deletes the records in the shards that this node leads.
   public void delete() {
     for (Replica replica : replicas.all()) {
-      // In this order: a split entry sets the tokens before the epoch.
+      // Read in this order: a split entry sets the tokens before the epoch.
       long epoch = replica.ownedEpoch();
       TokenSet tokens = replica.tenancy().purge().tokens();
       if (!tokens.isEmpty()) {
@@ -70,7 +70,8 @@ public final class Purger {
     log.atInfo().addKeyValue("shard", leader.shard()).log("records of the other half purged");
   }
 
-  /// Nothing is deleted before a majority of the child's replicas has the data.
+  /// Returns whether the purge may proceed. Nothing is deleted before a quorum of the child's
+  /// replicas has the data.
   private boolean mayDelete(Replica replica, long epoch) {
     ClusterState state = view.current();
     return replica.leading()
@@ -84,7 +85,7 @@ public final class Purger {
     for (Replica replica : replicas.all()) {
       Purge purge = replica.tenancy().purge();
       if (purge.compactionDue() && replica.problem() == null) {
-        // A native call of minutes must not hold the carrier of a virtual thread.
+        // A native call that takes minutes must not pin the carrier of a virtual thread.
         CompletableFuture.runAsync(
                 () -> attempt(replica, purge::compact),
                 Thread.ofPlatform().daemon().name("halcyon-purge")::start)

@@ -17,12 +17,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Copies records from a replica of the source into the log of the target's leader, a part of them
-/// at a time. The next page is read while earlier ones are replicated; there are never more on
-/// their way than the log takes.
+/// Copies one slice of records from a replica of the source into the log of the target's leader.
+/// The next page is read while earlier ones replicate, and the number of pages in flight is
+/// bounded.
 ///
-/// Every page that was read is written, or the copy fails: the next slice tells the source to
-/// forget what it has told of touched records.
+/// Every page that was read must be written, or the copy fails: the next slice lets the source
+/// forget the touched records that it has returned.
 final class RecordCopy {
   private static final int PATIENCE = 400;
   private static final Executor READER = task -> Thread.ofVirtual().start(task);
@@ -48,7 +48,7 @@ final class RecordCopy {
     this.tokens = tokens;
   }
 
-  /// @param over says when to end with the page that has been read, as if enough was copied
+  /// @param over returns true when the slice should end after the current page
   MoveTokensResponse run(BooleanSupplier over) {
     RecordWrites writes = new RecordWrites(leader.shard());
     long bytes = 0;
@@ -88,7 +88,8 @@ final class RecordCopy {
       try {
         return source.read(read);
       } catch (HalcyonException e) {
-        // A follower is a moment behind its leader; what has been lost track of stays lost.
+        // Retry for a follower that lags briefly. Incomplete tracking is permanent, so it is not
+        // retried.
         if (!(e.failure() instanceof Failure.Overloaded f) || tries == PATIENCE) {
           throw e;
         }

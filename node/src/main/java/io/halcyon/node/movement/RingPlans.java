@@ -25,9 +25,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Turns an operator's wish into the ring that is wanted; {@link TokenMover} does the rest.
+/// Converts an operator's request into a target ring, which {@link TokenMover} then implements.
 ///
-/// {@link #apply} is pure but for the answer, and may be called again with a newer state.
+/// {@link #apply} is pure except that it sets the response, and may be called again with a newer
+/// state.
 public final class RingPlans {
   private final ChangeRingRequest request;
   private final long nowMillis;
@@ -38,14 +39,14 @@ public final class RingPlans {
     this.nowMillis = nowMillis;
   }
 
-  /// Returns what came of the last {@link #apply}.
+  /// Returns the response of the last {@link #apply}.
   public ChangeRingResponse answer() {
     return answer;
   }
 
-  /// Returns the state in which the wish is noted.
+  /// Returns the state in which the requested change is recorded.
   ///
-  /// @throws HalcyonException with `Invalid` if it cannot be fulfilled
+  /// @throws HalcyonException with `Invalid` if the change is impossible
   public ClusterState apply(ClusterState state) {
     RingOrder last = state.getLastRingOrder();
     if (request.getId() == 0) {
@@ -69,7 +70,7 @@ public final class RingPlans {
         .build();
   }
 
-  /// Returns whether a change of the ring is in progress; there is one at a time.
+  /// Returns whether a ring change is in progress. Only one runs at a time.
   public static boolean isChanging(ClusterState state) {
     return RingRefusal.inProgress(state).isPresent();
   }
@@ -111,8 +112,8 @@ public final class RingPlans {
     }
   }
 
-  /// Returns the state in which `goal` is wanted, whose owners differ from the ring's; no tokens
-  /// are on the move.
+  /// Returns the state with `goal` as the target ring. Its owners must differ from the current
+  /// ring's, and no token move may be in progress.
   ClusterState towards(ClusterState state, Ring goal) {
     return changed(state, Rings.parse(state.getRing()), goal, 0, 0);
   }
@@ -207,7 +208,8 @@ public final class RingPlans {
     }
   }
 
-  /// What has moved goes back, what is on its way turns round; a shard that was added ends.
+  /// Reverses the ring change in progress: moved and moving tokens return, and an added shard is
+  /// removed.
   private ClusterState undone(ClusterState state) {
     if (!state.hasRingChange()) {
       throw invalid("no tokens are moving");
@@ -238,7 +240,7 @@ public final class RingPlans {
         .build();
   }
 
-  /// Returns the state with an operator's wishes about the pace.
+  /// Returns the state with rebalancing paused, resumed or throttled as an operator requests.
   public static ClusterState rebalance(ClusterState state, SetRebalanceRequest request) {
     ClusterState.Builder after = state.toBuilder();
     if (request.hasPaused() && request.getPaused()) {

@@ -9,9 +9,9 @@ import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Why a ring change cannot begin.
+/// The reason why a ring change cannot start.
 ///
-/// @param retryable whether the caller could not foresee the cause, and it ends by itself
+/// @param retryable whether the cause is temporary and the caller could not foresee it
 public record RingRefusal(String cause, boolean retryable) {
   private static final Duration RETRY_AFTER = Duration.ofMillis(250);
 
@@ -58,8 +58,8 @@ public record RingRefusal(String cause, boolean retryable) {
         && last.getMillis() == change.getStartedMillis();
   }
 
-  /// Routers retry `Overloaded` until the call's deadline. Unlike `Unavailable`, it tells a caller
-  /// that the cluster works, so that waiting longer makes sense.
+  /// Converts this refusal to an exception. Routers retry `Overloaded` until the call's deadline.
+  /// Unlike `Unavailable`, it signals that the cluster works, so that waiting longer makes sense.
   HalcyonException exception(String prefix) {
     return new HalcyonException(
         retryable

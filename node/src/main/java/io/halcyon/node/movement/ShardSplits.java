@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// How the cluster state changes as a shard splits (docs/internals/splitting.md). Pure.
+/// The transitions of the cluster state during a shard split (docs/internals/splitting.md). Pure.
 public final class ShardSplits {
   private ShardSplits() {}
 
@@ -120,7 +120,7 @@ public final class ShardSplits {
     return state.getRing().getShardsList().contains(state.getSplit().getChild());
   }
 
-  /// Returns the state with the child on the ring; the same if `split` is over.
+  /// Returns the state with the child on the ring; the same state if `split` has finished.
   static ClusterState published(ClusterState state, ShardSplit split) {
     return state.getSplit().equals(split)
         ? TokenMoves.withRing(state, Rings.record(ringAfter(state)), Set.of(split.getParent()))

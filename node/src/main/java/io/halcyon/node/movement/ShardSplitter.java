@@ -36,7 +36,7 @@ public final class ShardSplitter {
     this.calls = new MoveCalls(peers);
   }
 
-  /// Finishes the split in progress, or leaves it to the next call after some failures.
+  /// Finishes the split in progress. After repeated failures, leaves it to the next call.
   public void round() {
     int failures = 0;
     for (ClusterState state = records.current(); state.hasSplit(); state = records.current()) {
@@ -62,7 +62,8 @@ public final class ShardSplitter {
     }
   }
 
-  /// Leaves the split entry little to flush. A replica that misses this only takes longer.
+  /// Flushes the parent's replicas, so that the split entry has little left to flush. A replica
+  /// that misses this only takes longer.
   private void flush(ClusterState state) {
     int parent = state.getSplit().getParent();
     CompletableFuture.allOf(

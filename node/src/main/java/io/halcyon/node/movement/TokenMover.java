@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves tokens until the ring is as an operator wants it, at the system shard's leader.
+/// Moves tokens until the ring matches the target ring. Runs at the system shard's leader.
 ///
-/// What matters is in the cluster's state; a successor takes over what was under way. {@link
-/// #round} is called by one thread at a time, and returns when there is nothing to do or a step has
-/// failed; the next call goes on.
+/// All essential progress is in the cluster state, so a successor takes over a move in progress.
+/// {@link #round} is called by one thread at a time. It returns when there is nothing to do or a
+/// step has failed; the next call continues.
 public final class TokenMover {
   private static final Logger log = LoggerFactory.getLogger(TokenMover.class);
 
@@ -37,7 +37,7 @@ public final class TokenMover {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int TRIES = 30;
 
-  /// What it needs of the system shard; calls throw `HalcyonException`.
+  /// Access to the cluster state in the system shard. Calls throw `HalcyonException`.
   public interface Records {
     ClusterState current();
 
@@ -48,13 +48,13 @@ public final class TokenMover {
   private final MoveCalls calls;
   private final PhysicalClock clock;
 
-  /// What the target has of the movement under way, as long as nobody else has driven it since.
+  /// The copy progress of the current move; valid as long as no other mover has driven it since.
   private @Nullable CopyProgress progress;
 
-  /// The address of the replica whose copy had to start over last in this movement.
+  /// The address of the source replica whose copy last had to restart in this move.
   private String failedSource = "";
 
-  /// The last session that was begun here.
+  /// The last session that this mover started.
   private Session own = Session.NONE;
 
   public TokenMover(Records records, Peers peers, PhysicalClock clock) {
@@ -63,13 +63,13 @@ public final class TokenMover {
     this.clock = clock;
   }
 
-  /// Returns whether the movement under way would have to begin again if a data shard's leader
+  /// Returns whether the token move in progress would have to restart if the shard's leader
   /// changed.
   public static boolean needsLeader(ClusterState state, ShardId shard) {
     return state.hasTokenMove() && shard.value() == state.getTokenMove().getTo();
   }
 
-  /// Carries on with what is under way, and with what remains to be moved.
+  /// Continues the move in progress, then runs the remaining moves.
   public void round() {
     ClusterState state = records.current();
     while (state.hasTokenMove() || (state.hasRingChange() && !TokenMoves.paused(state))) {
@@ -84,8 +84,8 @@ public final class TokenMover {
     }
   }
 
-  /// Ends the movement under way. One whose step fails is taken over at once: its tokens may be
-  /// served by nobody.
+  /// Finishes the move in progress. After a failed step, a new session takes over at once, because
+  /// the tokens may be unavailable.
   private void finish(ClusterState begun) {
     ClusterState state = begun;
     for (int tries = 1; ; tries++) {
@@ -111,12 +111,12 @@ public final class TokenMover {
     }
   }
 
-  /// One movement, from the moment at which this node takes it over.
+  /// One token move, from the moment this node takes it over.
   private final class Run {
     private final Movement movement;
     private ClusterState state;
 
-    /// The address of the target's leader: if its node has the source, too, it reads there.
+    /// The address of the target's leader. If that node also hosts the source, it reads locally.
     private String copier = "";
 
     private long saidNanos;
@@ -178,7 +178,7 @@ public final class TokenMover {
         case Step.Drain drain -> {
           MoveTokensResponse part;
           do {
-            // Nobody writes these records any more.
+            // These records can no longer be written.
             MoveTokensRequest.Builder slice = slice(drain.session(), 0).setEpoch(drain.epoch());
             part = calls.leader(state, state.getTokenMove().getTo(), slice);
             var _ = progress().copied(slice, part, clock.monotonicNanos(), 0);
@@ -244,7 +244,7 @@ public final class TokenMover {
           Set.of(move.getFrom(), move.getTo()));
     }
 
-    /// Replicates the movement's record, with whatever changes together with it.
+    /// Commits the move's record, together with a dependent change to the cluster state.
     private boolean write(MoveRecord after, UnaryOperator<ClusterState> more) {
       MoveRecord before = movement.record();
       state =
@@ -297,8 +297,8 @@ public final class TokenMover {
       return true;
     }
 
-    /// Returns whether this session goes on with what earlier ones have copied. If not, that is
-    /// forgotten.
+    /// Resumes the copy of earlier sessions if possible, and returns whether it did. Otherwise
+    /// discards their progress.
     private boolean resume(Session session) {
       CopyProgress before = progress;
       boolean resumed =
@@ -327,7 +327,7 @@ public final class TokenMover {
       return Objects.requireNonNull(progress, "no replica of the source is followed");
     }
 
-    /// Copies for a while; returns whether little is left.
+    /// Copies one slice, and returns whether little is left.
     private boolean copy(Session session) {
       long limit = state.getRingChange().getBytesPerSecond();
       long idle = progress().idleNanos(clock.monotonicNanos(), limit);

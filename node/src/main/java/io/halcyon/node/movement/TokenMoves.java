@@ -18,21 +18,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// How the cluster's state changes as tokens move. Pure.
+/// The transitions of the cluster state during a token move. Pure.
 final class TokenMoves {
   private TokenMoves() {}
 
-  /// Returns whether tokens are to stay where they are. An undo overrides the pause before it.
+  /// Returns whether token moves are paused. An undo overrides an earlier pause.
   static boolean paused(ClusterState state) {
     return !state.getRingChange().getDespitePause()
         && state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
   }
 
-  /// Returns the state with the next movement towards the ring that is wanted, or without a wish
-  /// that is fulfilled; the same state if there is nothing to do now.
+  /// Returns the state with the next move towards the target ring, or without the ring change if it
+  /// is complete. Returns the same state if there is nothing to do now.
   ///
-  /// A shard that was founded while a node was down may have one replica only: data must not go
-  /// where there are fewer copies of it.
+  /// A shard that was created while a node was down may have only one replica. Data must not move
+  /// to a shard with fewer replicas.
   static ClusterState begun(ClusterState state) {
     if (!state.hasRingChange() || state.hasTokenMove() || paused(state)) {
       return state;
@@ -70,7 +70,7 @@ final class TokenMoves {
         .build();
   }
 
-  /// The ring is as wanted; a shard that was to leave it ends.
+  /// Completes the ring change, and removes the shard that was leaving the ring.
   private static ClusterState settled(ClusterState state) {
     int leaving = state.getRingChange().getLeaving();
     ClusterState.Builder after = state.toBuilder().clearRingChange();
@@ -83,7 +83,7 @@ final class TokenMoves {
     return after.build();
   }
 
-  /// Returns whether the tokens are still to go where they are being moved.
+  /// Returns whether the target ring still assigns the moving tokens to the move's target.
   static boolean wanted(ClusterState state) {
     if (!state.hasRingChange()) {
       return false;
@@ -94,8 +94,8 @@ final class TokenMoves {
         .allMatch(token -> goal.ownerOf(token).value() == move.getTo());
   }
 
-  /// Returns whether the source of the movement under way is to end, with all that it stores. If
-  /// that is undone its tokens come back, and a target is cleared before it takes any.
+  /// Returns whether the source of the current move will be removed with all its data. An undo
+  /// returns its tokens, which is safe because a target is cleared before it receives any.
   static boolean sourceEnds(ClusterState state) {
     return state.getRingChange().getLeaving() == state.getTokenMove().getFrom();
   }
@@ -126,7 +126,7 @@ final class TokenMoves {
         .build();
   }
 
-  /// Returns the state with the movement's new record; empty if somebody else has it by now.
+  /// Returns the state with the move's new record; empty if another mover has taken the move over.
   static Optional<ClusterState> written(ClusterState state, MoveRecord before, MoveRecord after) {
     if (!state.hasTokenMove() || !record(state.getTokenMove()).equals(before)) {
       return Optional.empty();
@@ -145,12 +145,12 @@ final class TokenMoves {
     return new HashSet<>(move.getTokensList());
   }
 
-  /// The ring as it is now, but of another epoch, for a source that owns the tokens again.
+  /// Returns the current ring with a new epoch, for a source that owns the tokens again.
   static RingRecord reopened(ClusterState state, long epoch) {
     return state.getRing().toBuilder().setEpoch(epoch).build();
   }
 
-  /// Returns the state with a ring in which what some shards own has changed.
+  /// Returns the state with a new ring, in which the ownership of the `changed` shards differs.
   static ClusterState withRing(ClusterState state, RingRecord ring, Set<Integer> changed) {
     ClusterState.Builder after = state.toBuilder().setRing(ring);
     for (ShardRecord.Builder shard : after.getShardsBuilderList()) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
-/// Does the steps of movements of tokens at the replicas that this node holds.
+/// Executes the steps of token moves and splits on this node's replicas.
 ///
 /// Thread-safe; calls block.
 public final class TokenSteps {
@@ -33,16 +33,17 @@ public final class TokenSteps {
   private final PhysicalClock clock;
   private final Map<ShardId, Followed> followed = new ConcurrentHashMap<>();
 
-  /// @param address at which others call this node
+  /// @param address this node's advertised RPC address
   public TokenSteps(Peers peers, String address, PhysicalClock clock) {
     this.clock = clock;
     this.address = address;
     this.peers = peers;
   }
 
-  /// Does a step; all but `FOLLOW` and `READ` are for the shard's leader.
+  /// Executes a step. All steps except `FOLLOW`, `READ` and `PREPARE_SPLIT` need the shard's
+  /// leader.
   ///
-  /// @throws HalcyonException if it cannot be done here, or now, or has been overtaken
+  /// @throws HalcyonException if the step cannot run here or now, or its session was superseded
   public MoveTokensResponse step(Replica replica, MoveTokensRequest request) {
     Session session = new Session(request.getMove(), request.getAttempt());
     TokenSet tokens = Rings.tokens(request.getFirstsList(), request.getLastsList());
@@ -116,15 +117,15 @@ public final class TokenSteps {
         .build();
   }
 
-  /// Returns what tells when a step has lasted long enough. Few of a store's records may be the
-  /// ones that move, so no number of them does.
+  /// Returns a predicate that becomes true when a step has used up its time. A record count would
+  /// not bound the time, because few of a store's records may belong to the move.
   private BooleanSupplier slice() {
     long begun = clock.monotonicNanos();
     return () -> clock.monotonicNanos() - begun > SLICE.toNanos();
   }
 
-  /// Ends to follow what nobody has read since the last call, unless it is paused; whoever moves
-  /// tokens may have gone.
+  /// Stops tracking for sources that were not read since the last call, unless the move is paused.
+  /// The mover may have died.
   public void tidy(ClusterState state) {
     followed.forEach((shard, source) -> {
       boolean waits = TokenMoves.paused(state) && source.move() == state.getTokenMove().getId();
@@ -134,7 +135,7 @@ public final class TokenSteps {
     });
   }
 
-  /// Returns the replica that is followed: if it is here, its records need no network.
+  /// Returns the reader of the source replica. A local replica is read without the network.
   private RecordCopy.Source source(MoveTokensRequest copy, Session session) {
     Followed here = followed.get(new ShardId(copy.getSource()));
     return here != null && copy.getSourceAddress().equals(address)
@@ -153,7 +154,7 @@ public final class TokenSteps {
     return replica;
   }
 
-  /// Deletes what the shard holds of tokens that it does not own, a part at a time.
+  /// Deletes one slice of the shard's records for tokens that it does not own.
   private MoveTokensResponse clear(
       Replica leader, MoveTokensRequest request, Session session, TokenSet tokens) {
     boolean source = request.getAttempt() == 0;

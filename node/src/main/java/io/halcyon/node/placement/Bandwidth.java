@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Paces what a node fetches of other nodes' replicas. A replica that only changes places is in no
-/// hurry; one that its shard lacks is. Fetches of a kind share its limit, and time in which nothing
-/// is fetched is not saved up. Those that only change places take turns: together they would be no
-/// sooner done, and all their stores would be flushed at one moment, and opened at another. Of the
-/// others four are fetched at a time.
+/// Throttles the checkpoints that a node fetches from other nodes. A fetch is either a *move*,
+/// which is not urgent, or a *repair* of a shard that lacks a replica. Fetches of one kind share a
+/// rate limit, and idle time earns no burst.
+///
+/// Moves run one at a time: in parallel they would finish no sooner, and all their stores would be
+/// flushed at once and later opened at once. Up to four repairs run at a time.
 ///
 /// Thread-safe.
 public final class Bandwidth {
@@ -29,13 +30,13 @@ public final class Bandwidth {
     this.repairs = new Limit(config.repairBytesPerSecond(), clock);
   }
 
-  /// The right to fetch a shard, until it is closed.
+  /// A permit to fetch one shard, held until it is closed.
   public interface Turn extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// Waits for a shard's turn; empty if it has not come. Ask again with the state as it is then.
+  /// Waits for a permit; empty on timeout. The caller then retries with the current state.
   public Optional<Turn> turn(ClusterState state, ShardId shard, Duration patience)
       throws InterruptedException {
     Semaphore turns = moves.bytesPerSecond > 0 && onlyMoves(state, shard) ? moving : repairing;
@@ -44,7 +45,7 @@ public final class Bandwidth {
         : Optional.empty();
   }
 
-  /// Counts bytes of a shard that have arrived, and returns how long to wait before taking more.
+  /// Counts received bytes of a shard, and returns how long to wait before receiving more.
   public Duration pause(ClusterState state, ShardId shard, int bytes) {
     return (onlyMoves(state, shard) ? moves : repairs).pause(bytes);
   }

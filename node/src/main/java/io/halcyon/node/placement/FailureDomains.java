@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Scores how well replicas are spread over regions, zones, racks and hosts. The wider counts more,
-/// and nodes without a label share it.
+/// Scores how well replicas are spread over regions, zones, racks and hosts. A wider locality
+/// weighs more, and nodes that lack a label count as sharing it.
 ///
 /// Nodes that differ only in labels that no other node has, usually the host, are interchangeable.
 /// They get the same *domain* number, and scores are cached by domains. Not thread-safe.
@@ -22,7 +22,7 @@ final class FailureDomains {
 
   private static final int UNLABELLED = 0;
 
-  /// The labels of each domain; empty for one that only a single node has.
+  /// The labels of each domain. A label that only one node has is empty.
   private final List<List<Optional<String>>> labels = new ArrayList<>();
 
   private final Map<Long, Integer> domains = new HashMap<>();
@@ -66,7 +66,7 @@ final class FailureDomains {
     return known;
   }
 
-  /// Returns an upper bound of the spread of any `replicas` of these.
+  /// Returns an upper bound of the spread of any `replicas` of the given domains.
   long spreadBound(List<Integer> among, int replicas) {
     long sum = 0;
     for (int level = 0; level < LOCALITIES.size(); level++) {
@@ -81,7 +81,7 @@ final class FailureDomains {
     return sum;
   }
 
-  /// Returns whether one of these is in `from`, and can move to `to` without loss of spread.
+  /// Returns whether a replica in domain `from` exists and can move to `to` without loss of spread.
   boolean allowsMove(List<Integer> among, int from, int to) {
     int at = among.indexOf(from);
     if (at < 0) {

@@ -8,8 +8,8 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
 import java.util.Map;
 
-/// Keeps a node from taking pinned replicas out of their rule by restarting with other labels.
-/// Pure.
+/// Prevents a node from violating the placement rule of its pinned replicas by restarting with
+/// other labels. Pure.
 public final class LabelChanges {
   private LabelChanges() {}
 
@@ -29,8 +29,8 @@ public final class LabelChanges {
     }
   }
 
-  /// Returns whether a node was given a replica for labels that it no longer has. If the rule has
-  /// changed instead, the node must go on serving until the replica has moved.
+  /// Returns whether a node was assigned a replica for labels that it no longer has. If the rule
+  /// has changed instead, the node must keep serving until the replica has moved.
   public static boolean breaksRule(
       ClusterState state, ShardRecord shard, long node, Map<String, String> labels) {
     PlacementRule rule = Placements.rule(state, shard.getGroup());

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Who has which replicas once the moves under way are over. Not thread-safe.
+/// The assignment of replicas to nodes once the moves in progress have finished. Not thread-safe.
 final class Layout {
-  /// What one node has.
+  /// The replicas and leaders of one node.
   private static final class Assigned {
     int replicas;
     int leads;
@@ -42,11 +42,11 @@ final class Layout {
   private final List<ShardRecord> settled = new ArrayList<>();
   private final List<ShardRecord> whole = new ArrayList<>();
   private final List<ShardRecord> changeable = new ArrayList<>();
-  // The failure domains of the whole shards; thousands of shards have few distinct ones.
+  // The failure domains of the {@link #whole} shards; thousands of shards have few distinct ones.
   private final Set<List<Integer>> wholeDomains = new HashSet<>();
   private final Map<List<Integer>, Boolean> allowedMoves = new HashMap<>();
 
-  /// @param lost nodes that are taken for lost
+  /// @param lost the nodes that are considered dead
   Layout(ClusterState state, Set<Long> lost) {
     this.state = state;
     this.leaving = new HashSet<>(lost);
@@ -106,7 +106,7 @@ final class Layout {
     return shard.getReplicasList().stream().map(ReplicaRecord::getNode).toList();
   }
 
-  /// Returns who will have a replica when the shard's move is over.
+  /// Returns the nodes that will have a replica once the shard's move has finished.
   static List<Long> hosts(ShardRecord shard) {
     List<Long> hosts = new ArrayList<>(shard.getReplicasCount() + 1);
     for (int i = 0; i < shard.getReplicasCount(); i++) {
@@ -122,7 +122,7 @@ final class Layout {
     return hosts;
   }
 
-  /// Returns who will be the preferred leader when the shard's move is over; 0 if nobody.
+  /// Returns the preferred leader once the shard's move has finished; 0 if there is none.
   static long leader(ShardRecord shard) {
     long first = shard.getReplicasCount() == 0 ? 0 : shard.getReplicas(0).getNode();
     if (!shard.hasMove() || shard.getMove().getFrom() != first) {
@@ -131,34 +131,34 @@ final class Layout {
     return shard.getMove().getTo() == 0 ? hosts(shard).getFirst() : shard.getMove().getTo();
   }
 
-  /// Leading the system shard is little work, and every node's lease hangs on it: it does not count
-  /// for balance.
+  /// Returns false for the system shard, which does not count for leader balance. Leading it is
+  /// little work, and every node's liveness lease depends on it.
   static boolean hasData(ShardRecord shard) {
     return shard.getId() != ShardId.SYSTEM.value();
   }
 
-  /// Returns how many shards with data a node is to lead.
+  /// Returns the number of data shards for which a node is the preferred leader.
   int leads(long node) {
     return assigned(node).leads;
   }
 
-  /// Returns the shards whose replicas are not being changed.
+  /// Returns the shards without a replica move or split in progress.
   List<ShardRecord> settled() {
     return settled;
   }
 
-  /// Returns those of them whose replicas are all on nodes that are up: of others no live one is
-  /// taken away for balance.
+  /// Returns the {@link #settled} shards whose replicas are all on live nodes. Balancing takes no
+  /// live replica from any other shard.
   List<ShardRecord> whole() {
     return whole;
   }
 
-  /// Returns those of {@link #whole} that have a replica on a node.
+  /// Returns the {@link #whole} shards that have a replica on a node.
   List<ShardRecord> wholeOn(long node) {
     return assigned(node).whole;
   }
 
-  /// Returns whether a shard can change its members, as far as is known.
+  /// Returns whether a quorum of the shard's replicas is up, so that its membership can change.
   boolean hasMajority(ShardRecord shard) {
     return 2 * replicasUp(shard) > shard.getReplicasCount();
   }
@@ -171,7 +171,7 @@ final class Layout {
     return up;
   }
 
-  /// Returns the settled shards that can.
+  /// Returns the {@link #settled} shards that have a quorum.
   List<ShardRecord> changeable() {
     return changeable;
   }
@@ -221,8 +221,8 @@ final class Layout {
     return assigned(node).replicas;
   }
 
-  /// Returns the best place for one more replica of a shard whose others are on `others`: where it
-  /// shares least with them, then where least is.
+  /// Returns the best node for another replica of a shard that has replicas on `others`: first by
+  /// spread, then by fewest replicas.
   Optional<Long> place(int group, Collection<Long> others) {
     return targets(group).stream()
         .filter(Predicate.not(others::contains))
@@ -251,7 +251,7 @@ final class Layout {
         + domains.spread(domains.of(among));
   }
 
-  /// Returns those of {@link #whole} whose spread may not be the best.
+  /// Returns the {@link #whole} shards whose spread may not be optimal.
   List<ShardRecord> poorlySpread() {
     List<Integer> up = domains.of(nodes.keySet().stream().filter(this::isUp).toList());
     Map<Integer, Long> bounds = new HashMap<>();

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Evens out which nodes lead: the first replica of a shard is its preferred leader, and leadership
-/// follows the preference by itself.
+/// Balances leaders across nodes by reordering replicas. A shard's first replica is its preferred
+/// leader, and leadership follows that preference automatically.
 final class LeaderPreference {
   private static final int UNEVEN = 2;
 
   private LeaderPreference() {}
 
   /// Returns the state with the preferred leader of one shard changed; the same state if leaders
-  /// are even.
+  /// are balanced.
   static ClusterState evened(ClusterState state, Layout layout) {
     for (ShardRecord shard : layout.settled()) {
       for (int i = 1; i < shard.getReplicasCount(); i++) {
@@ -27,8 +27,7 @@ final class LeaderPreference {
     return state;
   }
 
-  /// Returns whether a node should lead the shard: for the leader zone, or else to even leaders
-  /// out.
+  /// Returns whether a node should lead the shard: for the leader zone, or else to balance leaders.
   static boolean betterLedBy(long node, ShardRecord shard, Layout layout) {
     long leader = Layout.leader(shard);
     boolean inZone = layout.prefersLeader(shard.getGroup(), node);

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// How the cluster's state changes as a move goes on. Each change does nothing if the shard's move
-/// is another one by then: who began it may have been overtaken. Pure.
+/// The transitions of the cluster state during a replica move. Each does nothing if the shard's
+/// move has changed meanwhile, because the caller may have been superseded. Pure.
 final class MoveRecords {
   private MoveRecords() {}
 
-  /// The new replica votes: it takes the place of the old one in the order of preference.
+  /// Records that the new replica votes. It takes the old replica's place in the order of
+  /// preference.
   static ClusterState gained(ClusterState state, int shard, ReplicaMove move) {
     return changed(
         state,
@@ -37,7 +38,7 @@ final class MoveRecords {
         });
   }
 
-  /// The old replica is out of the group, if there was one: the move is over.
+  /// Records that the move has finished: the old replica, if any, has left the Raft group.
   static ClusterState ended(ClusterState state, int shard, ReplicaMove move) {
     return changed(
         state,
@@ -52,7 +53,7 @@ final class MoveRecords {
         });
   }
 
-  /// The new replica never came to vote and is out of the group: everything is as before.
+  /// Cancels a move whose new replica never became a voter and has left the Raft group.
   static ClusterState cancelled(ClusterState state, int shard, ReplicaMove move) {
     return changed(
         state,

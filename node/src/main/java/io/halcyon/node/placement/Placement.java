@@ -18,14 +18,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Decides which replica moves next: out of a shard that has too many, away from nodes that are
-/// lost, leave or lack a rule's labels, then where a shard has too few, into a leader zone, for
-/// better spread over zones, and last for even load. A replica only ever moves to a node that its
-/// rule allows.
+/// Decides which replica moves next. In order of priority, it removes surplus replicas, empties
+/// nodes that are dead, decommissioning or lack a rule's labels, adds missing replicas, fills
+/// leader zones, improves the spread over zones, and balances replica counts. A replica only ever
+/// moves to a node that its rule allows.
 ///
-/// Pure: the same state gives the same answer, whoever leads.
+/// Pure: every system leader makes the same decision for the same state.
 public final class Placement {
-  /// Nodes that differ by fewer replicas are even enough: a move back and forth would not help.
+  /// Nodes that differ by fewer replicas count as balanced; a move would only reverse the
+  /// imbalance.
   private static final int UNEVEN = 2;
 
   private final ClusterState state;
@@ -38,8 +39,8 @@ public final class Placement {
 
   /// Returns the state with one more move, or the same state if none is needed.
   ///
-  /// @param lost nodes that are taken for lost
-  /// @param balance whether replicas move for balance, too
+  /// @param lost the nodes that are considered dead
+  /// @param balance whether replicas also move for balance
   public static ClusterState next(ClusterState state, Set<Long> lost, boolean balance) {
     Placement placement = new Placement(state, lost);
     Optional<Move> move =
@@ -59,9 +60,9 @@ public final class Placement {
     return move.map(placement::begun).orElse(state);
   }
 
-  /// Returns for how long the node that gains a replica of a shard may be down before the move is
-  /// given up, and with it all that has been copied: long enough for a restart, unless the shard
-  /// lacks a replica meanwhile.
+  /// Returns how long the target node of a move may be down before the move is abandoned with
+  /// everything copied so far. That is long enough for a restart, unless the shard is
+  /// under-replicated.
   static Duration patience(ClusterState state, ShardRecord shard) {
     Layout layout = Layout.ofNodes(state);
     boolean whole =
@@ -69,13 +70,13 @@ public final class Placement {
     return whole ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
   }
 
-  /// Returns why a node cannot be decommissioned: who else could take its replicas; empty if it
-  /// can.
+  /// Returns why a node cannot be decommissioned: too few other nodes can take its replicas. Empty
+  /// if it can.
   public static Optional<String> refusal(ClusterState state, long node) {
     return refusal(state, Set.of(node));
   }
 
-  /// The same of several nodes together.
+  /// Returns why several nodes cannot be decommissioned together; empty if they can.
   public static Optional<String> refusal(ClusterState state, Set<Long> nodes) {
     Layout without = new Layout(state, nodes);
     Map<Integer, Integer> replicasByGroup = new TreeMap<>();
@@ -97,13 +98,13 @@ public final class Placement {
     return Optional.empty();
   }
 
-  /// Returns where to place the replicas of a new shard, the preferred leader first; none if no
-  /// node is there for them.
+  /// Returns the nodes for the replicas of a new unpinned shard, the preferred leader first; empty
+  /// if no node is available.
   public static List<Long> ofNewShard(ClusterState state) {
     return ofNewShard(state, PlacementGroups.UNPINNED);
   }
 
-  /// The same for a shard of a placement group.
+  /// Returns the nodes for the replicas of a new shard of a placement group.
   public static List<Long> ofNewShard(ClusterState state, int group) {
     Placement placement = new Placement(state, Set.of());
     int targets = placement.layout.targets(group).size();
@@ -142,7 +143,8 @@ public final class Placement {
     return after.build();
   }
 
-  /// Replicas that are down go first, so a removal never costs a shard its majority.
+  /// Picks a surplus replica to remove. Replicas that are down go first, so a removal never costs a
+  /// shard its quorum.
   private Optional<Move> surplus() {
     if (Levels.of(state) < Levels.PLACEMENT) {
       return Optional.empty();
@@ -220,7 +222,7 @@ public final class Placement {
         .findFirst();
   }
 
-  /// A replica that shares a zone with another moves to a zone that has none.
+  /// Picks a move that improves the spread, such as from a shared zone to an unused one.
   private Optional<Move> spread() {
     return layout.poorlySpread().stream().flatMap(shard -> improvement(shard).stream()).findFirst();
   }
@@ -243,7 +245,7 @@ public final class Placement {
     return move;
   }
 
-  /// A replica moves from the node that has most to the one that has least.
+  /// Picks a move from the node with the most replicas to the node with the fewest.
   private Optional<Move> even() {
     List<Long> byLoad =
         layout.targets().stream()
@@ -278,8 +280,8 @@ public final class Placement {
         .map(shard -> new Move(shard.getId(), to, from));
   }
 
-  /// A shard stands still while its leader changes: one moves along only if that evens leaders out,
-  /// or if there is no follower to move.
+  /// Ranks a move by its disruption. A shard pauses while its leader changes, so a leader moves
+  /// only if that balances leaders, or if there is no follower to move.
   private int disturbance(ShardRecord shard, long from, long to) {
     if (Layout.leader(shard) != from) {
       return 0;

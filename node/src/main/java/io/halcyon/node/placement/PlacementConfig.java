@@ -3,8 +3,8 @@ package io.halcyon.node.placement;
 import io.halcyon.core.config.Describe;
 import java.time.Duration;
 
-/// Settings of the placement of replicas, prefix `node.placement`; those of the node that leads the
-/// system shard count, but for the limits of bandwidth, which each node keeps for what it receives.
+/// Settings of replica placement, prefix `node.placement`. Those of the system shard's leader
+/// apply, except for the rate limits, which each node applies to the data that it receives.
 public record PlacementConfig(
     @Describe(
             "How long a node may be down before it is declared dead and its replicas are "

@@ -26,26 +26,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Begins moves of replicas and carries them on, at the system shard's leader.
+/// Starts and drives replica moves. Runs at the system shard's leader.
 ///
-/// Everything it knows is in the cluster's state, and every step may be repeated, so whoever leads
-/// the system shard next goes on where the last one was stopped:
+/// All its state is in the cluster state, and every step is idempotent, so the next system leader
+/// continues where the last one stopped:
 ///
-/// | the shard's record | what is done | then |
+/// | the shard's record | action | result |
 /// |---|---|---|
-/// | move to B, B not among the replicas | B opens an empty replica; learner; voter when it has caught up | B is listed |
-/// | same, and B is lost, leaves or lacks the rule's labels | B is taken out of the group | the move is gone |
-/// | move from A, B listed (or none to gain) | A hands leadership over, and is taken out of the group | A is not listed, the move is gone |
-/// | removal of A, and the others have lost their majority for good | A is confirmed as a voter | the move is gone |
+/// | move to B, B not among the replicas | B opens an empty replica, joins as a learner, and votes once it has caught up | B is listed |
+/// | same, and B is dead, decommissioning or lacks the rule's labels | B is removed from the group | the move is cleared |
+/// | move from A, B listed (or no B) | A transfers leadership, and is removed from the group | A is not listed, the move is cleared |
+/// | removal of A, and the others have lost their quorum permanently | A is confirmed as a voter | the move is cleared |
 ///
-/// A node deletes what it holds when it is neither listed nor about to gain. The group's own
-/// membership changes before the record does in each direction, so nobody who is a voter deletes.
+/// A node deletes its replica when it is neither listed nor the target of a move. In both
+/// directions the Raft group's membership changes before the record, so a voter is never deleted.
 ///
 /// {@link #round} is called by one thread at a time.
 public final class Placer {
   private static final Logger log = LoggerFactory.getLogger(Placer.class);
 
-  /// What it needs of the system shard; calls throw `HalcyonException`.
+  /// Access to the cluster state in the system shard. Calls throw `HalcyonException`.
   public interface Records {
     ClusterState current();
 
@@ -76,15 +76,16 @@ public final class Placer {
     this.background = background;
   }
 
-  /// Begins the moves that are needed, as far as not too many are under way, and carries all on.
+  /// Starts the necessary moves, up to the limit on concurrent moves, and advances all moves in
+  /// progress.
   public void round() {
     ClusterState state = records.current();
     noteDown(state);
     Set<Long> lost = downFor(config.lostAfter().toNanos());
     UnaryOperator<ClusterState> next = before -> plan(before, lost);
-    // A move that cannot go on takes no turn from others.
+    // A move that is stuck without a quorum does not count against the limit.
     long going = moving(state).stream().filter(Layout.ofNodes(state)::hasMajority).count();
-    // A change that changes nothing would still cost an entry.
+    // A no-op update would still cost a log entry.
     for (long room = config.movesMax() - going;
         room > 0 && !next.apply(state).equals(state);
         room--) {
@@ -98,7 +99,8 @@ public final class Placer {
     }
   }
 
-  /// Planning visits every shard, and most rounds see the same state as the one before.
+  /// Returns the next state, from a cache if possible. Planning visits every shard, and most rounds
+  /// see the same state as the previous one.
   private ClusterState plan(ClusterState state, Set<Long> lost) {
     if (lastPlan == null || !lastPlan.state().equals(state) || !lastPlan.lost().equals(lost)) {
       lastPlan = new Plan(state, lost, Placement.next(state, lost, config.balance()));
@@ -194,7 +196,8 @@ public final class Placer {
     }
   }
 
-  /// Promoting a voter changes nothing, and proves that it has not been removed yet.
+  /// Cancels a removal. Promoting a voter changes nothing, and proves that it has not been removed
+  /// yet.
   private void cancelRemoval(ShardRecord shard) {
     ReplicaMove move = shard.getMove();
     if (steps.done(new ShardId(shard.getId()), new NodeId(move.getFrom()), Step.PROMOTE, true)) {
@@ -211,7 +214,7 @@ public final class Placer {
     ShardId id = new ShardId(shard.getId());
     ReplicaMove move = shard.getMove();
     if (id.equals(ShardId.SYSTEM) && !GrantorRecords.settled(records.current())) {
-      return; // the node may be stopped once it holds nothing, so it must not be a grantor by then
+      return; // a node without replicas may be stopped, so it must not be a grantor by then
     }
     if (move.getTo() == 0 && !keepsMajority(shard, Layout.ofNodes(records.current())::isUp)) {
       return; // a node has gone down since the removal was planned

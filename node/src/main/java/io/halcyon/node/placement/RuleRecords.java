@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// How requests change the placement rules and the replication factor in the cluster state. Each
-/// may be repeated. Pure.
+/// Applies requests to the placement rules and the replication factor in the cluster state. Every
+/// request is idempotent. Pure.
 public final class RuleRecords {
 
   private static final Set<Integer> REPLICATION_FACTORS = Set.of(1, 3, 5, 7);
@@ -41,7 +41,7 @@ public final class RuleRecords {
     };
   }
 
-  /// Returns the rule in use that has a name.
+  /// Returns the rule in use with the given name.
   public static Optional<PlacementRule> named(ClusterState state, String name) {
     return Placements.inUse(state).stream().filter(rule -> rule.getName().equals(name)).findAny();
   }
@@ -87,7 +87,8 @@ public final class RuleRecords {
         : with(state, rule);
   }
 
-  /// Under other labels the dropped group's old versions would move with its shards.
+  /// Finds a dropped rule that can be reused. The labels must match, or the dropped group's old
+  /// versions would move with its shards.
   private static Optional<PlacementRule> revivable(ClusterState state, PlacementRule wanted) {
     return state.getPlacement().getRulesList().stream()
         .filter(rule -> rule.getPhase() == Phase.DROPPED && hasWantedGroup(rule, wanted))

@@ -12,9 +12,9 @@ import java.util.Set;
 public final class SplitPlacement {
   private SplitPlacement() {}
 
-  /// Returns the state in which `node` is to lead the child, by a replica move if need be. Returns
-  /// the same state if a half is moving, if `node` leads the parent, or if the move would cost a
-  /// failure domain or go against a placement rule.
+  /// Returns the state in which `node` is the child's preferred leader, with a replica move if
+  /// necessary. Returns the same state if a half is moving, if `node` leads the parent, or if the
+  /// move would lose a failure domain or violate a placement rule.
   public static ClusterState separated(ClusterState state, int parent, int child, long node) {
     Layout layout = new Layout(state, Set.of());
     List<ShardRecord> halves =

@@ -1,6 +1,5 @@
-/// Where the replicas of shards are: which node should have which, and how one gets from a node to
-/// another without the shard noticing. Depends on the cluster's state and on what other nodes may
-/// be asked.
+/// Replica placement: decides which nodes host each shard, and moves replicas between nodes while
+/// the shard serves. Depends on the cluster state and on the requests that nodes send each other.
 @NullMarked
 package io.halcyon.node.placement;
 

@@ -17,18 +17,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Says how a cluster goes on with the nodes that are left. It follows from their reports alone, so
-/// that each of them carries out the same one.
+/// The plan by which a cluster continues with its surviving nodes. It depends only on their
+/// reports, so every node computes the same plan.
 ///
-/// A shard whose majority is left stays as it is. Any other goes on from the replica with the most
-/// recent log (Ongaro and Ousterhout 2014, section 5.4.1) as its only voter, and placement makes
-/// the others anew. So does the system shard in any case, since its record has to be rewritten.
+/// A shard that still has a quorum is unchanged. Any other shard continues with a single voter, the
+/// replica with the most recent log (Ongaro and Ousterhout 2014, section 5.4.1), and placement
+/// rebuilds the other replicas. The system shard always does so, because its record must be
+/// rewritten.
 ///
-/// @param lost the nodes that take part in the cluster and have no report
-/// @param state what the cluster knows of itself afterwards
+/// @param lost the nodes that belong to the cluster and have no report
+/// @param state the cluster state after the recovery
 public record RecoveryPlan(
     List<Survivor> survivors, List<NodeId> lost, List<Fate> shards, ClusterState state) {
-  /// Routers may have heard of later states from lost nodes, and take only what is later still.
+  /// Routers may have received newer states from lost nodes, and accept only a higher version.
   private static final long VERSIONS_SKIPPED = 1_000_000;
 
   private static final Comparator<Survivor.Held> RECENCY =
@@ -36,11 +37,11 @@ public record RecoveryPlan(
           .thenComparingLong(Survivor.Held::index)
           .thenComparing(Survivor.Held::node, Comparator.reverseOrder());
 
-  /// What becomes of a shard.
+  /// The plan for one shard.
   ///
   /// @param best the replica with the most recent log
-  /// @param left the nodes that have a replica
-  /// @param majority whether these are one: then every acknowledged write is in `best`
+  /// @param left the surviving nodes that have a replica
+  /// @param majority whether those nodes form a quorum; if so, `best` has every acknowledged write
   public record Fate(Survivor.Held best, List<NodeId> left, boolean majority) {
     public Fate {
       left = List.copyOf(left);
@@ -58,10 +59,10 @@ public record RecoveryPlan(
     shards = List.copyOf(shards);
   }
 
-  /// Plans with the reports of all nodes that are left, at least one, in any order.
+  /// Computes the plan from the reports of all surviving nodes, at least one, in any order.
   ///
-  /// @throws HalcyonException with `Invalid` if they do not belong together, or a recovery is not
-  ///   needed, or cannot help
+  /// @throws HalcyonException with `Invalid` if the reports are inconsistent, or a recovery is
+  ///     unnecessary or impossible
   public static RecoveryPlan of(List<Survivor> survivors) {
     Set<NodeId> left = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
     if (survivors.stream().map(each -> each.state().getClusterId()).distinct().count() != 1) {
@@ -100,7 +101,8 @@ public record RecoveryPlan(
     return new RecoveryPlan(survivors, lost, shards, after(before, lost, shards));
   }
 
-  /// The child of an unfinished split may have no replica yet. It then follows its parent.
+  /// Returns whether a shard is the child of an unfinished split and has no replica yet. It is then
+  /// placed like its parent.
   private static boolean isUnopenedChild(
       ClusterState state, ShardRecord shard, List<Survivor> survivors) {
     return state.hasSplit()

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The data directory of a node that does not run, locked until this is closed. Not thread-safe.
+/// The data directory of a stopped node, locked until this object is closed. Not thread-safe.
 public final class StoppedNode implements AutoCloseable {
   private final NodeDirectory directory;
   private final NodeIdentity identity;
@@ -40,7 +40,7 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Locks a node's directory.
   ///
-  /// @throws IOException if it is none, or the node runs
+  /// @throws IOException if it is not a data directory, or the node is running
   public static StoppedNode open(Path data) throws IOException {
     if (!StrictFiles.isDirectory(data)) {
       throw noNode(data);
@@ -58,9 +58,9 @@ public final class StoppedNode implements AutoCloseable {
     return new IOException(data + " is not the data directory of a node of a cluster");
   }
 
-  /// Reads all logs and says what the node has; no data is changed.
+  /// Reads all logs and returns the node's report. Changes no data.
   ///
-  /// @param damaged is told of each replica that is left out for damage
+  /// @param damaged receives the failure of each replica that is omitted because it is damaged
   public Survivor inspect(Consumer<Failure> damaged) throws IOException {
     List<Survivor.Held> replicas = new ArrayList<>();
     for (ShardId shard : directory.held()) {
@@ -81,10 +81,10 @@ public final class StoppedNode implements AutoCloseable {
     return new Survivor(identity.node(), identity.incarnation(), newest, replicas);
   }
 
-  /// Does this node's part of a plan. May be repeated until the node is started; then it deletes
-  /// its replicas of shards that go on from another's.
+  /// Executes this node's part of a plan. May be repeated until the node starts. At its start, the
+  /// node deletes its replicas of shards that continue from another node.
   ///
-  /// @return the shards that go on from this node
+  /// @return the shards that continue from this node
   /// @throws HalcyonException with `Invalid` if the plan has no current report of this node
   public List<ShardId> apply(RecoveryPlan plan) throws IOException {
     NodeId self = identity.node();
@@ -117,9 +117,9 @@ public final class StoppedNode implements AutoCloseable {
     return own;
   }
 
-  /// Plans a cut for each replica whose log is damaged; no data is changed.
+  /// Plans a cut for each replica whose log is damaged. Changes no data.
   ///
-  /// @param hopeless is told of each replica whose damage no cut mends
+  /// @param hopeless receives the failure of each replica that no cut can fix
   public SortedMap<ShardId, LogCut> damagedLogs(Consumer<Failure> hopeless) throws IOException {
     SortedMap<ShardId, LogCut> cuts = new TreeMap<>();
     for (ShardId shard : directory.held()) {
@@ -148,7 +148,8 @@ public final class StoppedNode implements AutoCloseable {
         .toList();
   }
 
-  /// Carries out a cut of {@link #damagedLogs}; returns where the original files are kept.
+  /// Executes a cut from {@link #damagedLogs}, and returns the directory that keeps the original
+  /// files.
   public Path cut(ShardId shard, LogCut cut) throws IOException {
     Path damaged = directory.damaged();
     DurableFiles.createDirectories(damaged);

@@ -15,15 +15,15 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-/// What a stopped node has, as far as a recovery must know: no keys and no values.
+/// The report of a stopped node for quorum-loss recovery. It contains no keys or values.
 ///
-/// Its text is one line, so that it can be copied out of a terminal or a pod's log:
-/// `halcyon-survivor-1 node incarnation state replica… checksum`, the state in base64, a replica
-/// `shard:term:index:voter,…`.
+/// Its text is one line, so that it can be copied from a terminal or a pod's log:
+/// `halcyon-survivor-1 node incarnation state replica… checksum`. The state is in base64, and a
+/// replica is `shard:term:index:voter,…`.
 ///
-/// @param incarnation of the node's last start: after another one the report is out of date
-/// @param state the newest state of the cluster that the node has anywhere
-/// @param replicas those that are whole
+/// @param incarnation that of the node's last start; another start invalidates the report
+/// @param state the newest cluster state in any of the node's files
+/// @param replicas the undamaged replicas
 public record Survivor(NodeId node, long incarnation, ClusterState state, List<Held> replicas) {
   private static final String FORMAT = "halcyon-survivor-1";
   private static final int FILE_BYTES_MAX = 32 << 20;
@@ -31,7 +31,7 @@ public record Survivor(NodeId node, long incarnation, ClusterState state, List<H
 
   /// One replica, with the last entry of its log.
   ///
-  /// @param voters of its group; none if they are not known, or were just changing
+  /// @param voters the voters of its Raft group; empty if they are unknown or were changing
   public record Held(ShardId shard, NodeId node, long term, long index, List<NodeId> voters) {
     public Held {
       voters = List.copyOf(voters);
@@ -64,7 +64,7 @@ public record Survivor(NodeId node, long incarnation, ClusterState state, List<H
     replicas = List.copyOf(replicas);
   }
 
-  /// Returns what {@link #read} reads.
+  /// Returns the text form, which {@link #read} parses.
   public String text() {
     StringJoiner words =
         new StringJoiner(" ")
@@ -78,7 +78,7 @@ public record Survivor(NodeId node, long incarnation, ClusterState state, List<H
 
   /// Reads a report.
   ///
-  /// @throws IOException if the file cannot be read, or is not a whole report
+  /// @throws IOException if the file cannot be read, or is not a complete report
   public static Survivor read(Path file) throws IOException {
     boolean plausible = StrictFiles.isRegularFile(file) && Files.size(file) <= FILE_BYTES_MAX;
     String text = plausible ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";

@@ -1,6 +1,6 @@
-/// Brings a cluster back whose shards have lost the majority of their replicas for good, at the
-/// price of what only those had (docs/internals/raft-and-ratis.md#lost-quorum). Works on the
-/// directories of stopped nodes and knows no network. Start at {@link
+/// Recovers a cluster whose shards have permanently lost their quorum, at the price of the writes
+/// that only the lost replicas had (docs/internals/raft-and-ratis.md#lost-quorum). Works on the
+/// directories of stopped nodes and uses no network. Start at {@link
 /// io.halcyon.node.recovery.RecoveryPlan}.
 @NullMarked
 package io.halcyon.node.recovery;

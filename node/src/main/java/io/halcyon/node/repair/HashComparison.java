@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/// Judges the hashes of a shard's replicas at one log index. Pure.
+/// Compares the hashes of a shard's replicas at one log index. Pure.
 final class HashComparison {
   private HashComparison() {}
 
-  /// @param hashes of the replicas that were hashed
-  /// @param missing why each of the others was not
+  /// @param hashes the hashes, by node
+  /// @param missing for each other replica, why it was not hashed
   static CompareReplicasResponse of(
       long index, SortedMap<NodeId, StoreHash> hashes, SortedMap<NodeId, String> missing) {
     CompareReplicasResponse.Builder response = CompareReplicasResponse.newBuilder().setIndex(index);
@@ -43,7 +43,7 @@ final class HashComparison {
         .build();
   }
 
-  /// Names the smallest group of equal replicas first.
+  /// Describes a difference, naming the smallest group of equal replicas first.
   private static String difference(long index, Map<Set<StoreHash.Part>, List<NodeId>> groups) {
     String families =
         groups.keySet().stream()

@@ -17,27 +17,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/// The leader's side of replacing a damaged replica, or of moving one: one membership change per
-/// step, learner first.
+/// The leader's side of replacing a damaged replica, or of moving a replica: one membership change
+/// per step, learner first.
 ///
-/// Raft's safety needs the removal of a damaged one: a replica that lost its log has forgotten
-/// entries that it acknowledged, and must not count towards a majority before it has caught up
-/// again.
+/// Raft's safety requires removing a damaged replica. A replica that lost its log has forgotten
+/// entries that it acknowledged, and must not count towards a quorum before it has caught up again.
 public final class MemberReplacement {
   private static final int CHANGE_SECONDS = 10;
 
-  /// A learner is promoted if it gets within so many looks what was committed before the first
-  /// (Ongaro's thesis, section 4.2.1).
+  /// A learner is promoted if, within this many polls, it receives all entries that were committed
+  /// before the first poll (Ongaro's thesis, section 4.2.1).
   private static final int LOOKS = 50;
 
   private static final Duration LOOK = Duration.ofMillis(20);
 
   private MemberReplacement() {}
 
-  /// Carries a step out at the shard's leader; does nothing if it is done already.
+  /// Executes a step at the shard's leader. Does nothing if the step is already done.
   ///
-  /// @throws HalcyonException with `NotLeader` elsewhere, with `Unavailable` if the step cannot be
-  ///   done yet
+  /// @throws HalcyonException with `NotLeader` on other replicas, or with `Unavailable` if the step
+  ///     is not possible yet
   public static void step(Replica leader, NodeId node, ReplaceReplicaRequest.Step step) {
     LogStatus status = leader.status();
     if (!leader.leading()) {
@@ -55,7 +54,7 @@ public final class MemberReplacement {
               throw new HalcyonException(new Failure.Invalid("not a step for a shard's leader"));
         };
     if (changed) {
-      // Others may have changed the members while a learner was waited for.
+      // Another caller may have changed the membership during the wait for a learner.
       LogStatus.Membership now = leader.status().membership();
       if (!now.members().equals(status.membership().members())
           || !now.learners().equals(status.membership().learners())) {
@@ -65,7 +64,8 @@ public final class MemberReplacement {
     }
   }
 
-  /// A leader that is to go hands the shard over first, to whoever is furthest.
+  /// Removes a node from the lists. If it is the leader, first transfers leadership to the most
+  /// advanced follower.
   private static boolean remove(
       Replica leader, LogStatus status, NodeId node, List<NodeId> members, List<NodeId> learners) {
     if (!node.equals(status.leader())) {

@@ -30,13 +30,12 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's side of comparing a shard's replicas: has all of them hash a snapshot at one log
-/// index, judges the hashes, and reports the result.
+/// The leader's side of a consistency check: makes all replicas of a shard hash a snapshot at one
+/// log index, compares the hashes, and reports the result.
 ///
-/// A replica that differs is reported, not replaced: after a bug the majority may be the ones that
-/// are wrong.
+/// A replica that differs is reported, not replaced: after a bug, the majority may be wrong.
 ///
-/// Thread-safe; calls block. The comparisons of one shard run one after the other.
+/// Thread-safe; calls block. The comparisons of one shard run one at a time.
 public final class ReplicaComparisons {
   private static final Logger log = LoggerFactory.getLogger(ReplicaComparisons.class);
 
@@ -64,7 +63,7 @@ public final class ReplicaComparisons {
     this.metrics = metrics;
   }
 
-  /// Compares the shards that are led here and have more than one replica, one at a time.
+  /// Compares, one at a time, the shards that this node leads and that have several replicas.
   public void compareLed(Collection<Replica> replicas) {
     for (Replica replica : replicas) {
       try {
@@ -109,7 +108,8 @@ public final class ReplicaComparisons {
     SortedMap<NodeId, String> missing = new ConcurrentSkipListMap<>();
     try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
       for (NodeId node : hosts(leader)) {
-        // Until it has a hash, so that no failure of its task can pass for agreement.
+        // A node counts as missing until it has a hash, so that a failed task cannot look like
+        // agreement.
         missing.put(node, "see the log of the shard's leader");
         tasks.execute(() -> {
           try {
@@ -128,7 +128,8 @@ public final class ReplicaComparisons {
     return HashComparison.of(index, hashes, missing);
   }
 
-  /// Returns the voters, and the nodes that should have a replica: one under repair does not vote.
+  /// Returns the voters and the nodes that should have a replica. A replica under repair does not
+  /// vote.
   private Set<NodeId> hosts(Replica leader) {
     Set<NodeId> hosts = new TreeSet<>(leader.status().membership().members());
     view.shard(leader.shard())

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What is wrong with a node's replicas, and what was of late, for readiness and `halcyon doctor`.
-/// A replica that has failed may be closed, and so cannot tell that itself.
+/// Records the current and recent failures of a node's replicas, for readiness and `halcyon
+/// doctor`. A failed replica may be closed, and so cannot report its own failure.
 ///
 /// Thread-safe.
 public final class ReplicaHealth {
-  /// For how long damage is reported after the replica serves again.
+  /// How long damage is reported after it was found, even if the replica serves again.
   private static final Duration DAMAGE_REPORTED = Duration.ofHours(24);
 
   private record Damage(Failure failure, long atNanos) {}
@@ -33,12 +33,12 @@ public final class ReplicaHealth {
     }
   }
 
-  /// The replica serves again, or has left this node.
+  /// Records that the replica serves again, or has left this node.
   public void cleared(ShardId shard) {
     outOfService.remove(shard);
   }
 
-  /// Returns why each replica that is out of service is so.
+  /// Returns the failure of each replica that is out of service.
   public Map<ShardId, Failure> outOfService() {
     return Map.copyOf(outOfService);
   }

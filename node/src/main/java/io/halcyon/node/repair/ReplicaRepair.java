@@ -9,33 +9,35 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The damaged node's side: has itself removed from the shard's group, sets log and store aside as
-/// evidence, comes back empty as a learner, and gets its vote back when it has caught up.
+/// The damaged node's side of a repair. The replica is removed from the shard's Raft group, its log
+/// and store are set aside as evidence, and it rejoins empty as a learner. It becomes a voter again
+/// once it has caught up.
 ///
-/// Each step is idempotent and repeated until it succeeds, so a repair survives changes of leader;
-/// if the node restarts in between, it finds its damaged or missing replica again and begins anew.
+/// Each step is idempotent and retried until it succeeds, so a repair survives leader changes. If
+/// the node restarts meanwhile, it finds the damaged or missing replica again and starts over.
 ///
 /// {@link #run} blocks on a background thread.
 public final class ReplicaRepair {
   private static final Logger log = LoggerFactory.getLogger(ReplicaRepair.class);
   private static final long PAUSE_MILLIS = 500;
 
-  /// Refusals of the removal after which the others are taken to have no quorum: a few elections.
+  /// After this many failed removals, a few elections' worth, the other replicas are assumed to
+  /// have no quorum.
   private static final int REFUSALS_BEFORE_RESUME = 16;
 
-  /// What the repair does to this node's own replica.
+  /// The repair's operations on this node's replica.
   public interface LocalReplica {
     /// Closes the replica and sets its files aside.
     void setAside(ShardId shard);
 
-    /// Opens an empty replica that waits to be taken in as a learner.
+    /// Opens an empty replica that waits to be added as a learner.
     void openEmpty(ShardId shard);
 
-    /// The replica cannot be replaced for now: opens it again with its files, if it has stopped and
-    /// that is safe.
+    /// Reopens the replica with its files, if it has stopped and that is safe. Called while the
+    /// replica cannot be replaced.
     void resume(ShardId shard) throws InterruptedException;
 
-    /// The replica has caught up and votes again.
+    /// Called when the replica has caught up and votes again.
     void whole(ShardId shard);
   }
 
@@ -44,8 +46,8 @@ public final class ReplicaRepair {
   private final LocalReplica local;
   private final BooleanSupplier closed;
 
-  /// @param closed whether to give up: the node is closing, has nothing to do with the shard any
-  ///   more, or the new replica has failed
+  /// @param closed returns whether to give up: the node is closing, the shard is no longer assigned
+  ///     to it, or the new replica has failed
   public ReplicaRepair(
       NodeId self, ReplicaSteps steps, LocalReplica local, BooleanSupplier closed) {
     this.self = self;
@@ -54,7 +56,7 @@ public final class ReplicaRepair {
     this.closed = closed;
   }
 
-  /// Repairs this node's replica of a shard; returns when it is whole or given up.
+  /// Repairs this node's replica of a shard. Returns when the repair has finished or is abandoned.
   public void run(ShardId shard) throws InterruptedException {
     if (!steps.others(shard, self)) {
       log.atError()
@@ -79,8 +81,9 @@ public final class ReplicaRepair {
     }
   }
 
-  /// Only a leader with a quorum grants the removal, so the files of a shard's last replica are
-  /// never set aside. The quorum may need this replica's vote.
+  /// Removes this replica from the Raft group. Only a leader with a quorum grants the removal, so
+  /// the files of a shard's last replica are never set aside. The quorum may need this replica's
+  /// vote.
   private void leaveGroup(ShardId shard) throws InterruptedException {
     for (int refusals = 1;
         !closed.getAsBoolean() && !steps.done(shard, self, Step.REMOVE, true);

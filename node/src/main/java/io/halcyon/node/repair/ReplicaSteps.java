@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks a shard's leader for steps of replacing or moving a replica. Every step may be asked again.
+/// Requests the steps of replacing or moving a replica from a shard's leader. Every step is
+/// idempotent.
 ///
 /// Thread-safe; calls block.
 public final class ReplicaSteps {
@@ -32,15 +33,15 @@ public final class ReplicaSteps {
     this.peers = peers;
   }
 
-  /// Returns whether any node but `node` is known to have a replica of the shard.
+  /// Returns whether a node other than `node` is known to have a replica of the shard.
   public boolean others(ShardId shard, NodeId node) {
     return hosts(shard).stream().anyMatch(host -> host.getId() != node.value());
   }
 
-  /// Asks for a step concerning the replica on `node`: every host in turn, since only the leader
-  /// can do it.
+  /// Requests a step for the replica on `node`. Tries every host, since only the leader can execute
+  /// it.
   ///
-  /// @param self whether `node` is asked, too: it may lead
+  /// @param self whether to try `node` too, which may be the leader
   /// @return whether the step is done
   public boolean done(ShardId shard, NodeId node, Step step, boolean self) {
     Failure last = new Failure.Unavailable("no other node is known to have a replica");
@@ -52,16 +53,16 @@ public final class ReplicaSteps {
       if (failure == null) {
         return true;
       }
-      // What the leader says matters more than who does not lead.
+      // The leader's error is more useful than a follower's `NotLeader`.
       last = failure instanceof Failure.NotLeader ? last : failure;
     }
     waits(shard, node, step, last);
     return false;
   }
 
-  /// Asks a node to open an empty replica that waits to be taken in.
+  /// Makes a node open an empty replica that waits to be added as a learner.
   ///
-  /// @return whether it is open
+  /// @return whether the replica is open
   public boolean opened(ShardId shard, NodeId node) {
     NodeRecord host = view.node(node).orElse(NodeRecord.getDefaultInstance());
     Failure failure = failure(host, shard, node, Step.OPEN);
@@ -71,9 +72,9 @@ public final class ReplicaSteps {
     return failure == null;
   }
 
-  /// Returns whether a node says that its replica has much left to apply: as a leader it would
-  /// serve nothing until it has. True if it does not answer: a transfer to it would stop the shard
-  /// until it times out.
+  /// Returns whether a node reports a large apply backlog for its replica, which as a leader would
+  /// serve nothing until it has caught up. Also true if the node does not respond: a transfer to it
+  /// would block the shard until the timeout.
   public boolean behind(ShardId shard, NodeId node) {
     try {
       return view.node(node).stream()

@@ -3,7 +3,7 @@ package io.halcyon.node.repair;
 import io.halcyon.core.config.Describe;
 import java.time.Duration;
 
-/// Settings of the background check of stored data, prefix `node.scrub`.
+/// Settings of the scrubber, which verifies stored data in the background; prefix `node.scrub`.
 public record ScrubConfig(
     @Describe(
             "Interval between scrubs. A scrub verifies all SST and log files, then compares "

@@ -7,14 +7,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all that the node has stored from time to time, slowly: damage that nobody's read would
-/// meet is found while the other replicas are still whole.
+/// Periodically reads all of the node's stored data at a limited rate. It finds corruption that no
+/// client read would hit, while the other replicas are still intact.
 ///
-/// One thread of its own, since reading tables blocks in native code. Thread-safe.
+/// Uses a dedicated thread, since reading SST files blocks in native code. Thread-safe.
 public final class Scrubber implements AutoCloseable {
-  /// What is scrubbed.
+  /// The data to scrub.
   public interface Target {
-    /// Reads everything at the given pace; returns whether all was read and is intact.
+    /// Reads all data under the given throttle, and returns whether all of it was read and is
+    /// intact.
     boolean scrub(ScrubPace pace) throws InterruptedException;
   }
 
@@ -28,15 +29,15 @@ public final class Scrubber implements AutoCloseable {
   private final AtomicLong rounds = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
 
-  /// @param compareReplicas run after each round but the first, which comes before leaders are
-  ///   elected
+  /// @param compareReplicas runs after each round except the first, which precedes the leader
+  ///     elections
   public Scrubber(ScrubConfig config, Target target, Runnable compareReplicas) {
     this.compareReplicas = compareReplicas;
     this.config = config;
     this.target = target;
   }
 
-  /// Begins the first round, unless scrubs are turned off.
+  /// Starts the first round, unless scrubs are disabled.
   public void start() {
     if (config.every().isPositive()) {
       Thread.ofPlatform().daemon().name("halcyon-scrub").start(this::run);
@@ -60,7 +61,7 @@ public final class Scrubber implements AutoCloseable {
     try {
       compareReplicas.run();
     } catch (RuntimeException e) {
-      // The outermost loop of this thread: a bug must not end all later scrubs.
+      // This thread's outermost handler: a bug must not prevent later scrubs.
       log.atError().setCause(e).log("the comparison of replicas failed");
     }
   }
@@ -69,7 +70,8 @@ public final class Scrubber implements AutoCloseable {
     (target.scrub(this::read) ? rounds : failures).incrementAndGet();
   }
 
-  /// Waits as long as reading that much may take.
+  /// Counts the bytes read and waits as the rate limit requires. Returns false if the scrub must
+  /// stop.
   private boolean read(long count) {
     bytes.addAndGet(count);
     long nanos = (long) (count * 1e9 / config.bytesPerSecond());
@@ -81,7 +83,7 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Returns the pace of background reads.
+  /// Returns the rate limit of background reads.
   public long bytesPerSecond() {
     return config.bytesPerSecond();
   }
@@ -96,7 +98,7 @@ public final class Scrubber implements AutoCloseable {
     return failures.get();
   }
 
-  /// Returns how often everything has been read and found intact.
+  /// Returns how many rounds read everything and found it intact.
   public long rounds() {
     return rounds.get();
   }

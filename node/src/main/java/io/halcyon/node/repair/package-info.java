@@ -1,4 +1,5 @@
-/// Replacing a damaged replica of this node from the others: the node's side and the leader's side.
+/// Detects damaged replicas, and rebuilds them from the other replicas. Contains both the damaged
+/// node's side and the leader's side.
 @NullMarked
 package io.halcyon.node.repair;
 

@@ -6,7 +6,8 @@ import io.halcyon.core.wire.PairReader;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What a write must fulfil before it is evaluated, whichever way. Immutable.
+/// The checks that a single write must pass before it is evaluated, in plain mode or by the
+/// participant: deadline, lease (C4), ownership (R1) and the age of its request id. Immutable.
 final class Admittance {
   private final Replica replica;
   private final Serving serving;
@@ -18,7 +19,7 @@ final class Admittance {
     this.retryWindow = retryWindow;
   }
 
-  /// Returns why a queued write is not to be evaluated in `term` at all, or null.
+  /// Returns why a queued write must not be evaluated in `term`, or null.
   @Nullable Failure refusal(PendingWrite write, long term) {
     if (write.expired(serving.nowNanos())) {
       return new Failure.DeadlineExceeded("the write waited past its deadline in the queue");
@@ -86,7 +87,7 @@ final class Admittance {
     }
     if (id.createdMillis() > now + retryWindow.toMillis()
         && id.createdMillis() > serving.clock().physical().wallMillis() + retryWindow.toMillis()) {
-      // Its outcome would be kept for as long as it lies ahead.
+      // Its outcome would be retained until that future date.
       return new Failure.Invalid(
           "the request id is dated further ahead than the retry window of "
               + retryWindow

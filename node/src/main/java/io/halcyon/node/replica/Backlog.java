@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the writes that wait for a shard's log, and refuses those for which there is no room, or
-/// no time: a write whose deadline passes while it is replicated has cost as much as any, and
-/// leaves its client in doubt.
+/// Applies backpressure to a shard's write queue. It counts the queued writes, and rejects a write
+/// if the queue is full or too long for the write's deadline. A write that times out during
+/// replication costs as much as any other, and leaves its client with an ambiguous result.
 ///
-/// Only full entries ahead of a write count against its deadline, so the log is never left idle by
-/// a refusal, whatever the last entries took. Thread-safe.
+/// Only full entries ahead of a write count against its deadline, so a rejection never leaves the
+/// log idle, however slow the last entries were. Thread-safe.
 final class Backlog {
   private static final Duration RETRY_AFTER = Duration.ofMillis(20);
 
-  /// An entry's time counts for this part of the mean.
+  /// The latest entry's latency has the weight 1/SMOOTHING in the moving average.
   private static final int SMOOTHING = 4;
 
   private final ShardId shard;
@@ -31,9 +31,9 @@ final class Backlog {
     this.config = config;
   }
 
-  /// Counts a write until it is {@link #taken}, or returns why it must not queue.
+  /// Counts a write until {@link #taken} is called, or returns why it must not be queued.
   ///
-  /// @param nanosLeft reads how long somebody still waits for it
+  /// @param nanosLeft supplies the time until the write's deadline
   @Nullable Failure admit(int size, LongSupplier nanosLeft) {
     int opsAhead = ops.getAndIncrement();
     int bytesAhead = bytes.getAndAdd(size);
@@ -42,14 +42,14 @@ final class Backlog {
     }
     long entriesAhead =
         Math.max(opsAhead / config.entryOpsMax(), bytesAhead / config.entryBytesMax());
-    // Beside those, it waits for what is in flight and for its own entry.
+    // The write also waits for the entries in flight and for its own entry.
     long waitNanos = (entriesAhead / config.entriesInFlightMax() + 2) * entryNanos.get();
     return entriesAhead > 0 && waitNanos > nanosLeft.getAsLong()
         ? refuse(size, "the write queue is too long to meet this write's deadline")
         : null;
   }
 
-  /// Counts a write that queues whatever the bounds say.
+  /// Counts a write that is queued regardless of the limits.
   void admitAnyway(int size) {
     ops.incrementAndGet();
     bytes.addAndGet(size);
@@ -65,7 +65,7 @@ final class Backlog {
     bytes.addAndGet(-size);
   }
 
-  /// An entry has taken so long from its proposal to its outcome.
+  /// Records an entry's latency from its proposal to its outcome.
   void replicated(long nanos) {
     entryNanos.accumulateAndGet(nanos, (mean, last) -> mean + (last - mean) / SMOOTHING);
   }

@@ -3,19 +3,20 @@ package io.halcyon.node.replica;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.concurrent.TimeUnit;
 
-/// How far behind its clock a leader that serves transactions closes timestamps
+/// Decides how far the closed timestamp lags behind the clock of a leader that serves transactions
 /// (docs/internals/two-phase-commit.md#contention).
 ///
-/// A transaction that has begun below what is closed must commit later than it has read, and loses
-/// if any of that has changed. So closing is prompt only while somebody needs it: a watch, a
-/// backup, or key-value reads at followers. SQL's follower reads say how much lag they allow.
+/// A transaction that began below the closed timestamp must commit above its read timestamp, and
+/// gets a serialization failure if anything that it read has changed. So closing is *prompt*, with
+/// a short lag, only while a watch, a backup or key-value follower reads need it. SQL follower
+/// reads specify the lag that they allow.
 ///
 /// Thread-safe.
 final class Closing {
   static final long PROMPT_LAG = HlcTimestamp.packMillis(50);
   static final long LAG = HlcTimestamp.packMillis(5_000);
 
-  /// Longer than a watch lets pass between two questions.
+  /// How long a request for a short lag lasts. Longer than the interval between a watch's polls.
   private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long PUBLISHED_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -24,10 +25,11 @@ final class Closing {
   /// An entry closes only what the bound of an earlier one covers, which leads by a second.
   private static final long INTERVAL_MILLIS_MAX = 500;
 
-  /// A snapshot's age must cover the lag, an interval, and the news of the entry's commit.
+  /// A snapshot's age must cover the lag, one interval, and the time until followers learn of the
+  /// entry's commit.
   private static final int PARTS_OF_AGE = 4;
 
-  // The least age of the snapshots that followers are asked for; 0 for none. Set under the lock.
+  // The smallest snapshot age that follower reads request; 0 for none. Written under the lock.
   private volatile int ageMillis;
   private long ageWantedNanos;
   private long followersWantedNanos;
@@ -35,7 +37,7 @@ final class Closing {
   private volatile long wantedNanos;
   private volatile boolean everWanted;
 
-  /// Takes note that somebody needs it prompt.
+  /// Requests prompt closing for the next few seconds.
   void want(long nowNanos) {
     wantedNanos = nowNanos;
     everWanted = true;
@@ -45,7 +47,7 @@ final class Closing {
     return everWanted && nowNanos - wantedNanos < WANTED_NANOS;
   }
 
-  /// Returns the lag unless closing is prompt, as a packed timestamp.
+  /// Returns the lag to use when closing is not prompt, as a packed timestamp.
   long lag() {
     int age = ageMillis;
     return age == 0
@@ -53,9 +55,9 @@ final class Closing {
         : Math.clamp(HlcTimestamp.packMillis(age / PARTS_OF_AGE), PROMPT_LAG, LAG);
   }
 
-  /// Takes note that followers are asked for snapshots of an age.
+  /// Records that follower reads request snapshots of the given age.
   ///
-  /// @return whether the caller has to start publishing closed timestamps
+  /// @return whether the caller must start publishing closed timestamps
   synchronized boolean wantAtFollowers(int wantedMillis, long nowNanos) {
     boolean first = ageMillis == 0;
     if (first || wantedMillis <= ageMillis || nowNanos - ageWantedNanos > WANTED_NANOS) {

@@ -28,32 +28,33 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A write as the evaluator understands it: parsed, checked against the limits, keys in stored
-/// form.
+/// A write in the evaluator's form: parsed, checked against the limits, and with stored keys.
 sealed interface Command {
   /// Largest number of writes, compares and reads in one command.
   int PARTS_MAX = 10_000;
 
-  /// Largest call, in bytes: with its result and a full entry before it, it fits into a log entry.
+  /// Largest call, in bytes. Such a call fits into one log entry together with its result and a
+  /// full batch before it.
   int CALL_BYTES_MAX = 2 << 20;
 
-  /// Returns the id, by which a retry is recognised.
+  /// Returns the request id, which identifies retries.
   RequestId id();
 
-  /// Returns every key that it reads or writes.
+  /// Returns every key that the command reads or writes.
   List<byte[]> keys();
 
-  /// Returns the key with which the memory of its outcome moves. Were its keys on several shards, a
-  /// retry of it would be a transaction that is anchored here, and would look for it here.
+  /// Returns the key with whose token the stored outcome moves. If the keys come to span several
+  /// shards, a retry runs as a transaction that is anchored at this key and looks for the outcome
+  /// there.
   default byte[] anchor() {
     return keys().getFirst();
   }
 
-  /// Returns whether its result or effect depends on what keys hold.
+  /// Returns whether the result or effect depends on the current values of keys.
   boolean reads();
 
-  /// Returns whether its answer shows data, so that it obeys C2 and C3, and whether its id is
-  /// remembered. The others are the node's own housekeeping.
+  /// Returns whether this is a client's request. Its response exposes data, so it obeys C2 and C4,
+  /// and its request id is recorded. All other commands are the node's own housekeeping.
   default boolean serves() {
     return true;
   }
@@ -105,10 +106,11 @@ sealed interface Command {
   /// Writes the keys of a bulk load.
   ///
   /// @param pairs keys and values, in the layout of {@link PairWriter}
-  /// @param keys all if it is visible, else the first, which stands for them all
-  /// @param notAfter the greatest timestamp at which it may be written
-  /// @param ingest whether to replicate it as an SST file
-  /// @param visible false if the keys have no version and only the sender knows of them
+  /// @param keys all keys if the load is visible; otherwise only the first, which represents them
+  ///     all
+  /// @param notAfter the greatest timestamp at which the load may be written
+  /// @param ingest whether to replicate the load as an SST file
+  /// @param visible false if the keys have no version yet and only the sender knows of them
   record Load(
       RequestId id, byte[] pairs, List<byte[]> keys, long notAfter, boolean ingest, boolean visible)
       implements Command {
@@ -118,7 +120,7 @@ sealed interface Command {
     }
   }
 
-  /// What the node does for itself: no id, and no answer that shows data.
+  /// A command that the node issues itself. It has no request id, and its response exposes no data.
   sealed interface Housekeeping extends Command {
     @Override
     default RequestId id() {
@@ -141,35 +143,36 @@ sealed interface Command {
     }
   }
 
-  /// What touches no key and has no timestamp.
+  /// An internal command that latches no key and has no commit timestamp.
   sealed interface Keyless extends Housekeeping {}
 
-  /// Sets records of the shard's metadata.
+  /// Sets a record of the shard's metadata.
   record Meta(byte[] name, byte[] value) implements Keyless {}
 
-  /// Changes nothing: its success proves that this replica led when it was committed.
+  /// A no-op. Its success proves that this replica was the leader when it committed.
   record Confirm() implements Keyless {}
 
-  /// Changes what the shard owns or takes in; evaluated when nothing else is under way.
+  /// Changes the shard's ownership or its import session. Evaluated only when no entry is in
+  /// flight.
   ///
-  /// @param locksSaved whether it is evaluated while the shard is suspended with its locks stored
+  /// @param locksSaved whether it is evaluated while the shard is suspended and its locks are saved
   record Rule(Ruling ruling, boolean locksSaved) implements Keyless {}
 
-  /// Writes or removes records of tokens that move, as they are in another store.
+  /// Writes raw records of moving tokens, as copied from another store, or removes them.
   ///
-  /// @param session in which the shard takes them in; null to delete what is left of tokens that
-  ///   have moved away
-  /// @param effects an entry with nothing but record effects
-  /// @param purge whether they remove what a split has left
+  /// @param session the session in which the shard imports them; null to delete the leftovers of
+  ///     tokens that have moved away
+  /// @param effects an entry that contains only record effects
+  /// @param purge whether the effects remove the leftovers of a split
   record Records(@Nullable Session session, TokenSet tokens, byte[] effects, boolean purge)
       implements Keyless {}
 
-  /// Lets go what is remembered of requests made before a time.
+  /// Advances the deduplication horizon: outcomes of older requests may be dropped.
   record Forget(long beforeMillis) implements Keyless {}
 
-  /// Removes a range of keys that nobody reads any more; doing it twice is harmless.
+  /// Removes a range of keys that are no longer read. Idempotent.
   ///
-  /// @param readUntil the last timestamp at which anybody may want them
+  /// @param readUntil the last timestamp at which a reader may need them
   record Drop(byte[] start, byte[] end, long readUntil) implements Keyless {}
 
   /// Deletes versions whose time to live has passed, unless they were overwritten meanwhile.
@@ -182,7 +185,7 @@ sealed interface Command {
     }
   }
 
-  /// @param keys of the compares, then of `then`, then of `otherwise`, in order
+  /// @param keys the keys of the compares, then of `then`, then of `otherwise`, in order
   record Conditional(
       RequestId id,
       List<byte[]> keys,
@@ -190,7 +193,7 @@ sealed interface Command {
       List<Operation> then,
       List<Operation> otherwise)
       implements Command {
-    /// The first key that is written or, if none is, the first named.
+    /// Returns the first written key or, if no key is written, the first key.
     @Override
     public byte[] anchor() {
       int at = compares.size();
@@ -318,7 +321,7 @@ sealed interface Command {
   private static Command drop(ShardDropRequest request) {
     byte[] start = request.getStart().toByteArray();
     byte[] end = request.getEnd().toByteArray();
-    // Of one table at most.
+    // The range must lie within one table.
     boolean table =
         start.length > Integer.BYTES
             && start.length <= StoredKey.KEY_BYTES_MAX

@@ -4,8 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import java.util.List;
 
-/// What follows when entries of a leader are applied or lost: keys are no longer in flight, the
-/// participant learns the fate of its proposals, writes are answered.
+/// Completes a leader's entries once they are applied or lost: clears their in-flight keys,
+/// notifies the participant of the outcome, and responds to the writes.
 ///
 /// Thread-safe.
 final class EntryOutcomes {
@@ -17,7 +17,7 @@ final class EntryOutcomes {
     this.serving = serving;
   }
 
-  /// Takes in the completion of proposals, in log order.
+  /// Processes the completed entries, in log order.
   void completed(LeaderState state) {
     boolean applied = false;
     for (InFlightEntry entry : state.takeCompleted()) {
@@ -36,7 +36,8 @@ final class EntryOutcomes {
           entry.writes.forEach(write -> write.fail(failure));
         }
         case Outcome.Unknown(String detail) -> {
-          // Its keys stay pending: it may yet be applied. Only a new term makes things certain.
+          // The entry may still be applied, so its keys stay pending. Only a new term settles its
+          // outcome.
           replica.distrust(state);
           entry.done();
           entry.writes.forEach(write -> write.fail(new Failure.Ambiguous(detail)));
@@ -45,14 +46,14 @@ final class EntryOutcomes {
       }
     }
     if (applied) {
-      // The applying thread holds none of the log's locks; one that reports a failure may.
+      // The apply thread holds none of the log's locks; a thread that reports a failure may.
       replica.proposer().kickHere();
     } else {
       replica.proposer().kick();
     }
   }
 
-  /// Of entries that were evaluated by the plain way the participant need not know.
+  /// Notifies the participant, unless the entry was evaluated in plain mode.
   private void landed(InFlightEntry entry) {
     if (entry.host != null) {
       replica.proposer().landed(entry);
@@ -79,7 +80,9 @@ final class EntryOutcomes {
     }
   }
 
-  /// Answers once the floor has passed and if the lease held all the while (C2, C3).
+  /// Responds once the floor has passed `timestamp` (C2). Writes that began under the liveness
+  /// lease, as they do below cluster version 12, fail as ambiguous if that lease has lapsed
+  /// meanwhile (C3). The timestamp lease (C4) needs no second check.
   void answerWhenPassed(long timestamp, long session, List<PendingWrite> writes) {
     serving
         .floor()

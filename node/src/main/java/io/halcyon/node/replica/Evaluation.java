@@ -4,25 +4,24 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Where a node's writes are evaluated.
+/// The executors on which a node evaluates writes.
 ///
-/// A hand-off to another thread costs a lone write more than its evaluation does, so short turns
-/// run where their cause was seen: at the end of a network turn on the event loop, and after an
-/// entry on the thread that applied it, which has nothing to apply before the next one is proposed.
-/// Turns with much to do go to the pool.
+/// A thread switch costs a lone write more than its evaluation does. So a short run of a {@link
+/// Turns} executes on the thread that triggered it: on the event loop at the end of a frame, or on
+/// the apply thread, which is idle until the next entry is proposed. Long runs move to the pool.
 ///
-/// @param caller runs a short turn, normally on the calling thread
+/// @param caller executes a short run, normally on the calling thread
 /// @param pool a few platform threads
-/// @param reads many platform threads, the only ones here that may wait for the disk
-/// @param later runs a task after a delay; the task is short
+/// @param reads many platform threads; the only ones here that may wait for the disk
+/// @param later executes a short task after a delay
 public record Evaluation(Executor caller, Executor pool, Executor reads, Later later) {
-  /// A timer. Thread-safe; a task given after its end is dropped.
+  /// A timer. Thread-safe; a task that is scheduled after its shutdown is dropped.
   @FunctionalInterface
   public interface Later {
     void run(Runnable task, long delayNanos);
   }
 
-  /// Returns one whose short turns run on the calling thread.
+  /// Returns executors whose short runs execute on the calling thread.
   public static Evaluation onCaller(Executor pool, Executor reads, ScheduledExecutorService timer) {
     return new Evaluation(
         Runnable::run,

@@ -25,18 +25,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates commands at the leader: checks conditions, and turns each command into effects at one
-/// commit timestamp and a result (S2: replicas then apply blindly).
+/// Evaluates commands at the leader: checks their conditions, and turns each command into a result
+/// and effects at one commit timestamp. Replicas then apply the effects blindly (S2).
 ///
-/// A refusal that depends on what keys hold is a result like any other: it is replicated and obeys
-/// C2, and a retry gets the same one.
+/// A failure that depends on stored values is a result like any other: it is replicated and obeys
+/// C2, and a retry gets the same failure.
 final class Evaluator {
-  /// What became of a command.
+  /// The result of a command.
   ///
-  /// @param failure set if the command was refused; then it has no effects
+  /// @param failure set if the command failed; it then has no effects
   record Result(byte[] body, @Nullable Failure failure) {}
 
-  /// Longest result in bytes, since it is replicated: one value, and some more.
+  /// Largest result in bytes: one value plus some overhead. Results are replicated.
   static final int RESULT_BYTES_MAX = StoredKey.VALUE_BYTES_MAX + (64 << 10);
 
   static final Result NOTHING = new Result(new byte[0], null);
@@ -92,7 +92,7 @@ final class Evaluator {
     };
   }
 
-  /// Adds to an entry what the node does for itself and touches no key.
+  /// Adds the effects of a keyless command to an entry.
   static Result keyless(Command.Keyless command, EntryWriter entry) {
     switch (command) {
       case Command.Meta meta -> entry.meta(meta.name(), meta.value());
@@ -104,7 +104,7 @@ final class Evaluator {
       case Command.Drop drop -> {
         entry.drop(drop.start(), drop.end());
         if (drop.readUntil() > 0) {
-          // Only the leader's horizon is known to be beyond.
+          // Only the leader's GC horizon is known to be past this timestamp.
           Tenancy.refuseReadsBelow(drop.readUntil() + 1, entry);
         }
       }
@@ -243,11 +243,12 @@ final class Evaluator {
     return overlay.current(key, timestamp);
   }
 
-  /// The writes of one command, visible to its later parts, and dropped whole if one is refused.
+  /// Buffers the writes of one command. Its later operations see them, and all are discarded if one
+  /// operation fails.
   private final class Scratch {
     private final long timestamp;
 
-    /// The last one of each key: an entry has one effect per key and timestamp.
+    /// The last write of each key: an entry has one effect per key and timestamp.
     private final Map<Key, Effect> effects = new LinkedHashMap<>();
 
     private long lastIncrement;
@@ -367,7 +368,7 @@ final class Evaluator {
         .build();
   }
 
-  /// Decides a compare against what its key holds.
+  /// Evaluates a compare against the current version of its key.
   private static final class Compares {
     static boolean holds(Compare compare, @Nullable Version version) {
       int order =

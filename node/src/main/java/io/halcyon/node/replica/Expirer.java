@@ -12,29 +12,29 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the versions whose time to live has passed, at the leaders of a node: batch after batch,
-/// one at a time for each shard, so that it keeps up with those who write them.
+/// Deletes the versions whose TTL has passed, on the shards that a node leads. It runs batches back
+/// to back, one at a time per shard, so that it keeps up with writers.
 ///
 /// Thread-safe.
 public final class Expirer {
   private static final Logger log = LoggerFactory.getLogger(Expirer.class);
   private static final int BATCH_KEYS = 1_000;
 
-  /// As many of the longest keys would not fit into an entry.
+  /// A full batch of the longest keys would not fit into an entry.
   private static final int BATCH_BYTES = 256 << 10;
 
   private final PhysicalClock clock;
   private final Executor background;
   private final Set<ShardId> underWay = ConcurrentHashMap.newKeySet();
 
-  /// @param background where the store is read for further batches
+  /// @param background reads the store for the batches after the first
   public Expirer(PhysicalClock clock, Executor background) {
     this.clock = clock;
     this.background = background;
   }
 
-  /// Begins to delete what has expired by now, unless the last run for the shard goes on. Blocks on
-  /// the store. What fails is left to the next run.
+  /// Starts deleting the versions that have expired by now, unless the shard's last run is still in
+  /// progress. Blocks on the store. Failures are left to the next run.
   public void run(Replica replica) {
     if (underWay.add(replica.shard())) {
       next(replica, clock.millis());
@@ -54,7 +54,7 @@ public final class Expirer {
         goesOn = true;
       }
     } catch (HalcyonException e) {
-      // The store is being closed or swapped; damage it reports itself.
+      // The store is being closed or replaced. It reports corruption itself.
       log.atDebug().addKeyValue("shard", replica.shard()).setCause(e).log("nothing expired");
     } finally {
       if (!goesOn) {

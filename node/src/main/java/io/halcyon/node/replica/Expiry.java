@@ -2,7 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// When a version with a time to live ceases to be visible.
+/// Computes when a version with a TTL stops being visible.
 final class Expiry {
   private Expiry() {}
 

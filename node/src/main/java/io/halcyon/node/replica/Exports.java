@@ -18,13 +18,13 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.List;
 
-/// Serves pages of backups at a shard's leader, from its store alone, so that writers are not held
-/// up.
+/// Serves pages of backups at a shard's leader. It reads the store directly, so writers are not
+/// blocked.
 ///
-/// A page is read only when the shard's resolved timestamp has reached that of the backup: then
-/// everything at or below it is applied and may be shown, no intent lies there, and no leader will
-/// write there any more. Until then the answer names the intents in the way, and whoever asks reads
-/// those keys in the usual manner, which waits for their transactions or decides them.
+/// A page is read only once the shard's resolved timestamp has reached the backup's timestamp.
+/// Everything at or below it is then applied and visible, has no intent, and can no longer be
+/// written by any leader. Until then the response lists the blocking intents. The caller reads
+/// those keys normally, which waits for their transactions or decides them.
 ///
 /// Calls block on the store. Thread-safe.
 final class Exports {
@@ -48,7 +48,7 @@ final class Exports {
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
         replica.storeFailed(e.failure());
-        // Another replica has the data undamaged.
+        // Redirect the caller to a replica whose data is undamaged.
         reply.fail(replica.notLeader());
       } else {
         reply.fail(e.failure());
@@ -82,7 +82,7 @@ final class Exports {
       throw failed(replica.notLeader());
     }
     long since = request.getSinceTimestamp();
-    // Of the whole shard: an intent outside the range holds the resolved timestamp back, too.
+    // Checks the whole shard: an intent outside the range also holds back the resolved timestamp.
     List<ByteString> blocking =
         blocking(replica, new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1}, readAt);
     if (resolved < readAt || !blocking.isEmpty()) {
@@ -127,11 +127,11 @@ final class Exports {
     return asked <= 0 ? PAGE_BYTES_DEFAULT : Math.min(asked, PAGE_BYTES_MAX);
   }
 
-  /// Returns keys with intents that may commit at or below a timestamp, some of them if many.
+  /// Returns a limited number of keys whose intents may commit at or below a timestamp.
   static List<ByteString> blocking(Replica replica, byte[] start, byte[] end, long readAt) {
     Span range = new Span(new Key(start), new Key(end));
     IntentIndex index = replica.intentIndex();
-    // The index spares a walk over the tombstones of resolved intents.
+    // The index avoids a scan over the tombstones of resolved intents.
     Span span = index == null ? range : index.narrow(range, readAt, null);
     if (span == null || !replica.mayHoldIntents()) {
       return List.of();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves SQL's bounded-staleness reads (docs/internals/read-write-path.md#follower-reads). A
-/// follower reads at a closed timestamp, or refers to the leader. The leader reads as for any
-/// transaction, and keeps closing timestamps while routers ask for it. Thread-safe; never blocks.
+/// follower reads at a closed timestamp, or redirects to the leader. The leader reads as for any
+/// transaction, and keeps closing timestamps while routers request that. Thread-safe; never blocks.
 final class FollowerReads {
   private static final Logger log = LoggerFactory.getLogger(FollowerReads.class);
 
@@ -28,7 +28,7 @@ final class FollowerReads {
   private final Evaluation evaluation;
   private final Semaphore queue;
 
-  /// @param queuedMax most reads that wait for the read pool
+  /// @param queuedMax the maximum number of reads that wait for the read pool
   FollowerReads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
     this.replica = replica;
     this.serving = serving;
@@ -37,7 +37,8 @@ final class FollowerReads {
   }
 
   /// Returns the timestamp up to which a replica may read without its leader; 0 if it may not.
-  /// Check the ownership after this call: what is closed later says nothing of keys that have left.
+  /// Check the ownership after this call: a later closed timestamp does not cover keys that have
+  /// moved away.
   static long closed(Replica replica, Serving serving) {
     return replica.problem() == null && serving.lease().validForFollower() ? replica.closedTs() : 0;
   }
@@ -65,7 +66,8 @@ final class FollowerReads {
   private void publish(LeaderState leader) {
     long intervalNanos = leader.closing.nextPublication(serving.nowNanos());
     if (intervalNanos > 0 && replica.leader() == leader) {
-      // Nothing above the floor is closed, and in an idle cluster that moves only on request.
+      // Nothing above the floor is closed, and in an idle cluster the floor advances only on
+      // request.
       serving.floor().assigned(replica.shard(), serving.clock().tick());
       var _ = replica.own().renewBound();
       evaluation.later().run(() -> publish(leader), intervalNanos);
@@ -85,7 +87,7 @@ final class FollowerReads {
       if (e.failure() instanceof Failure.Corrupted) {
         replica.storeFailed(e.failure());
       }
-      // The leader reports the failure, unless it is this replica's alone.
+      // The leader will report the failure, unless only this replica has it.
       reply.fail(replica.notLeader());
     } catch (RuntimeException e) {
       log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");

@@ -36,24 +36,25 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
+/// Evaluates pushed-down fragments of SQL statements over a shard's rows.
 ///
-/// Whoever asks has read the range, and those of colocated joins, at the timestamp as a
-/// transaction, here or at an earlier leader. So nothing is written there at or below it any more
-/// (C1, T1), but for intents that were laid before: as long as there are any, the answer names
-/// them, and nothing is evaluated. What is left is the same for all times, and is read without the
-/// participant. The intents of an ended bulk transaction are merged in instead ({@link
+/// The caller's transaction has already read the range, and the ranges of colocated joins, at the
+/// timestamp, at this leader or an earlier one. So nothing more is written there at or below the
+/// timestamp (C1, T1), except by existing intents. While there are such intents, the response lists
+/// them and nothing is evaluated. Otherwise the snapshot is immutable, and is read without the
+/// participant. The intents of a finished bulk transaction are merged in instead ({@link
 /// MergedWalk}).
 ///
-/// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent is in the
-/// way.
+/// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent blocks
+/// it.
 ///
 /// Calls block on the store. Thread-safe.
 final class Fragments {
-  /// A page ends after about so many keys, so that no request holds its thread for long.
+  /// A page ends after about this many keys, so that no request holds its thread for long.
   private static final int EXAMINED_MAX = 100_000;
 
-  /// Or with the batch in which so much time has passed: expressions may cost any amount.
+  /// A page also ends with the batch in which this time has elapsed, since expressions can be
+  /// arbitrarily expensive.
   private static final Duration SLICE = Duration.ofMillis(200);
 
   private final Replica replica;
@@ -64,17 +65,17 @@ final class Fragments {
     this.serving = serving;
   }
 
-  /// @param epoch with which, as far as the asker knows, what the shard owns last changed
+  /// @param epoch the epoch of the shard's last ownership change, as the caller knows it
   void serve(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     try {
       answer(request, epoch, reply, deadlineNanos);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
         replica.storeFailed(e.failure());
-        // Another replica has the data undamaged.
+        // Redirect the caller to a replica whose data is undamaged.
         reply.fail(replica.notLeader());
       } else if (request.getFollowerRead() && replica.leader() == null) {
-        // The leader reports the failure, unless it is this replica's alone.
+        // The leader will report the failure, unless only this replica has it.
         reply.fail(replica.notLeader());
       } else {
         reply.fail(e.failure());
@@ -150,8 +151,8 @@ final class Fragments {
     }
   }
 
-  /// A follower may have served the transaction's read, and applied entries that this leader has
-  /// only proposed.
+  /// Waits for the entries in flight. A follower may have served the transaction's read after
+  /// applying entries that this leader has not applied yet.
   private void awaitEntriesInFlight(LeaderState leader, long deadlineNanos) {
     InFlightEntry newest = leader.newest();
     if (newest == null) {
@@ -179,8 +180,8 @@ final class Fragments {
     return evaluated;
   }
 
-  /// Rule C1. The leader that has served the transaction's read, and each after it, has a bound
-  /// that covers it; one that was deposed before may lack rows.
+  /// Enforces rule C1. The leader that served the transaction's read, and every later leader, has a
+  /// bound that covers it. A leader that was deposed earlier may lack rows.
   private void requireCovered(long readAt) {
     long term = replica.servingTerm();
     if (term == 0) {
@@ -192,7 +193,7 @@ final class Fragments {
     }
   }
 
-  /// @param shown the greatest timestamp that the answer depends on
+  /// @param shown the greatest timestamp that the response depends on
   private record Evaluated(byte[] answer, long shown) {}
 
   private Evaluated evaluate(ShardFragmentRequest request, Wanted wanted, long deadlineNanos) {
@@ -272,8 +273,8 @@ final class Fragments {
     return new WalkEnd(null, shown);
   }
 
-  /// @param blocking keys of the intents that must be decided first
-  /// @param merged whether it merges in the intents of bulk transactions
+  /// @param blocking the keys of the intents that must be decided first
+  /// @param merged whether the scan merges in the intents of bulk transactions
   private record Walk(
       List<ByteString> blocking, boolean merged, BiFunction<List<KeyRange>, Rows, WalkEnd> over) {}
 
@@ -303,7 +304,8 @@ final class Fragments {
       this.readAt = readAt;
     }
 
-    /// Must be asked of each range before it is read.
+    /// Returns the keys of the intents that block a range. Must be called for each range before it
+    /// is read.
     List<ByteString> blocking(byte[] start, byte[] end) {
       Walk walk = walk(start, end, readAt);
       hasIntents |= walk.merged;
@@ -339,7 +341,7 @@ final class Fragments {
     }
   }
 
-  /// Which rows count: those that the shard owns, perhaps only of some tokens.
+  /// Selects the rows that the shard owns, optionally only those of some tokens.
   private record Wanted(Ownership ownership, @Nullable TokenSet tokens) {
     boolean has(byte[] key, int keyLength) {
       return ownership.owns(key, keyLength)
@@ -379,7 +381,7 @@ final class Fragments {
     }
   }
 
-  /// Columns of those rows that were wanted.
+  /// The columns of the rows that a filter has selected.
   private record Owned(Wanted wanted, EntryColumns columns) implements Extract {
     @Override
     public long bytes() {

@@ -1,36 +1,40 @@
 package io.halcyon.node.replica;
 
-/// Decides whether a busy shard's next entry waits for more writers.
+/// Implements the group commit delay: decides whether a busy shard's next entry waits for more
+/// writers.
 ///
-/// With one entry under way, half of the writers are in it and the other half queue up behind it;
-/// if the next entry left as soon as the first is applied, the two halves would take turns for
-/// ever, at twice the entries, and an entry costs as much as tens of writes. So the next one waits
-/// until about as many writes are queued as there were writers of late, for at most the longer of
+/// With one entry in flight, half of the writers are in it and the other half queue behind it. If
+/// the next entry were proposed as soon as the first is applied, the two halves would alternate
+/// forever. That doubles the number of entries, and an entry costs as much as tens of writes. So
+/// the next entry waits until about as many writes are queued as there were recent writers, for at
+/// most the longer of:
 ///
-/// - half the time that the last entry took, if the writers are many;
-/// - what it took longer than entries do at best: it has queued for processors or disks then, and
-///   fewer entries are the cure.
+/// - half the last entry's latency, if there are many writers;
+/// - the last entry's latency above the best recent latency. That excess is queueing for CPUs or
+///   disks, which fewer entries relieve.
 ///
-/// Beside reads, writers do not come back at once but by and by, and each entry saved is processor
-/// time for many reads. So while entries usually take half as long again as at best, those of a
-/// shard that is being read wait longer, and for many writers.
+/// In a mixed workload, writers return gradually rather than at once, and each saved entry frees
+/// CPU time for many reads. So while the average latency exceeds 1.5 times the best, a shard that
+/// also serves reads waits longer, and for many writers.
 ///
-/// Whoever writes alone never waits, nor do few writers on idle machines. This is the idea of
+/// A lone writer never waits, nor do a few writers on idle machines. This is the idea of
 /// PostgreSQL's `commit_delay` and `commit_siblings`, after Helland et al., "Group Commit Timers
 /// and High Volume Transaction Systems" (1987), with both measured instead of configured.
 ///
-/// Owned by the proposer's turn, but for {@link #read}.
+/// Owned by the shard's executor, except for {@link #read}.
 final class Gathering {
-  /// From so many writers on, they wait for each other on idle machines, too.
+  /// From this many writers on, an entry waits even on idle machines.
   private static final int WRITERS_MANY = 8;
 
-  /// With each entry the most writers, and the times, of late count this part less.
+  /// With each entry, the recent peak of writers and the average latency decay by one part in this
+  /// many.
   private static final int FADING = 8;
 
-  /// With each entry the best time of late grows by this part, in case the disk has become slower.
+  /// With each entry, the best latency grows by one part in this many, in case the disk has become
+  /// slower.
   private static final int BEST_FADING = 256;
 
-  /// One of several weights that did about equally well with 32 clients on two cores
+  /// An empirical weight; similar values do about equally well
   /// (docs/internals/read-write-path.md#batching).
   private static final int CONGESTION_WEIGHT = 5;
 
@@ -42,25 +46,25 @@ final class Gathering {
   private long bestNanos = Long.MAX_VALUE / 2;
   private long deadline;
 
-  /// How long entries have taken of late, on average.
+  /// The moving average of entry latency.
   private long usualNanos;
 
-  /// For how many writes the next entry waits.
+  /// The number of writes that the next entry waits for.
   private int expected;
 
-  /// Whether the shard has been read since the last entry landed.
+  /// Whether the shard has served a read since the last entry completed.
   private volatile boolean read;
 
-  /// Whether an entry has been proposed whose end no turn has seen yet.
+  /// Whether an entry was proposed whose completion no run has seen yet.
   private boolean underWay;
 
-  /// @param delayNanosMax bound of a wait; 0 never waits
+  /// @param delayNanosMax the longest delay; 0 disables it
   Gathering(long delayNanosMax, int entryOpsMax) {
     this.delayNanosMax = delayNanosMax;
     this.entryOpsMax = entryOpsMax;
   }
 
-  /// Takes note of a read; any thread.
+  /// Records a read. Callable from any thread.
   void read() {
     if (!read) {
       read = true;
@@ -73,8 +77,8 @@ final class Gathering {
     underWay = true;
   }
 
-  /// Takes note that no entry is under way. Only the first call after one counts, which must come
-  /// before its writers can be back.
+  /// Records that no entry is in flight. Only the first call after an entry counts, and it must
+  /// happen before that entry's writers can submit again.
   void landed(int queuedOps, long nowNanos) {
     if (!underWay) {
       return;
@@ -95,7 +99,7 @@ final class Gathering {
     deadline = nowNanos + Math.min(delayNanosMax, patience);
   }
 
-  /// Returns for how long to wait before the next entry while nothing is under way; 0 not to.
+  /// Returns how long to delay the next entry while none is in flight; 0 for no delay.
   long waitNanos(int queuedOps, long nowNanos) {
     return queuedOps >= expected ? 0 : Math.max(0, deadline - nowNanos);
   }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Runs {@link LockHandover}s for a replica: before a planned leader change, after an election that
 /// finds saved locks, and when the shard's ownership changes. Nothing else is evaluated meanwhile.
 ///
-/// The pages are records of the shard's metadata, so they survive restarts and reach a replica that
-/// catches up by snapshot.
+/// The pages of locks are records of the shard's metadata, so they survive restarts and reach a
+/// replica that catches up by snapshot.
 ///
-/// Owned by the proposer's turn, except where a method says otherwise.
+/// Owned by the shard's executor, unless a method states otherwise.
 final class Handovers {
   private static final byte[] FIRST_PAGE = pageName(0);
   private static final int PAGE_BYTES = 256 << 10;
@@ -38,14 +38,14 @@ final class Handovers {
 
   private static final long RETRY_NANOS = 10_000_000;
 
-  /// What a handover needs of the proposer.
+  /// The proposer's operations that a handover uses.
   interface Evaluating {
-    /// Ends the participant and returns its locks; an empty table if there is none.
+    /// Stops the participant and returns its locks; an empty table if there is no participant.
     LockTable end();
 
     void begin(LeaderState leader, LockTable locks);
 
-    /// All locks are stored, and no entry is in flight.
+    /// Called when all locks are saved and no entry is in flight.
     void suspended(LeaderState leader);
 
     void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects);
@@ -73,13 +73,14 @@ final class Handovers {
     return ("locks/" + page).getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Returns whether locks may be saved: an older release would neither respect nor remove them.
-  /// Any thread.
+  /// Returns whether the cluster version allows saving locks. An older release would neither
+  /// respect nor remove them. Callable from any thread.
   boolean enabled() {
     return !replica.isSystem() && Levels.of(replica.cluster()) >= Levels.FAULT_ISOLATION;
   }
 
-  /// Saves the locks, then transfers leadership; serves again if that fails. Any thread.
+  /// Saves the locks, then transfers leadership. Resumes serving if that fails. Callable from any
+  /// thread.
   CompletableFuture<Void> transfer(NodeId target) {
     ReplicatedLog log = replica.log();
     if (!enabled() || replica.leader() == null) {
@@ -88,7 +89,8 @@ final class Handovers {
     return whileSuspended(() -> log.transferLeadership(target));
   }
 
-  /// Saves the locks, runs `action`, and serves again when that has completed. Any thread.
+  /// Saves the locks, runs `action`, and resumes serving when it has completed. Callable from any
+  /// thread.
   <T> CompletableFuture<T> whileSuspended(Supplier<CompletableFuture<T>> action) {
     return suspend()
         .thenComposeAsync(_ -> action.get(), evaluation.pool())
@@ -98,9 +100,9 @@ final class Handovers {
         });
   }
 
-  /// Stops evaluating, in this term and later ones. Any thread.
+  /// Stops evaluating, in this term and later ones. Callable from any thread.
   ///
-  /// @return completes when the locks are saved or the replica does not lead
+  /// @return a future that completes when the locks are saved or the replica is not the leader
   CompletableFuture<Void> suspend() {
     var saved = new CompletableFuture<Void>();
     suspensions.incrementAndGet();
@@ -109,19 +111,19 @@ final class Handovers {
     return saved;
   }
 
-  /// Notes a metadata record; called by the thread that applies.
+  /// Handles an applied metadata record. Called by the apply thread.
   void applied(byte[] name, int valueBytes) {
     if (Arrays.equals(name, FIRST_PAGE)) {
       stored = valueBytes > 0;
     }
   }
 
-  /// Notes a store that was opened or replaced; called by the thread that applies.
+  /// Reloads the state from a store that was opened or replaced. Called by the apply thread.
   void restored(ShardStore store) {
     stored = store.meta(FIRST_PAGE) != null;
   }
 
-  /// Forgets the handover of a term that has ended.
+  /// Switches to the current term, discarding the handover of a term that has ended.
   void follow(@Nullable LeaderState leader) {
     if (leader != term) {
       term = leader;
@@ -133,7 +135,7 @@ final class Handovers {
     }
   }
 
-  /// Returns whether {@link #step} must come before any evaluation.
+  /// Returns whether {@link #step} must run before any evaluation.
   boolean pending() {
     ParticipantHost host = replica.proposer().host();
     return running != null
@@ -142,13 +144,14 @@ final class Handovers {
         || (host == null ? deposed() : !host.serves(term));
   }
 
-  /// Returns whether a successor may have taken the stored locks (rule H4). Ask after looking for
-  /// pages: its first entry is applied before it removes them.
+  /// Returns whether a successor may have taken the saved locks (rule H4). Call this after checking
+  /// for pages: the successor's first entry is applied before it removes them.
   private boolean deposed() {
     return term != null && replica.store().appliedTerm() > term.term && enabled();
   }
 
-  /// Does one step, in a term that is open and has no entry in flight; returns whether to go on.
+  /// Executes one step, and returns whether to continue. The term's first entry must be applied,
+  /// and no entry may be in flight.
   boolean step(LeaderState leader) {
     LockHandover handover = running;
     if (handover == null) {
@@ -213,8 +216,9 @@ final class Handovers {
     }
   }
 
-  /// Returns a page with the locks of the keys that the shard gives up by the ruling being decided;
-  /// empty if there are none. Locks that do not fit are lost, those of the largest owners first.
+  /// Returns a page with the locks of the keys that the shard gives up in the ownership change
+  /// being evaluated; empty if there are none. Locks that do not fit are lost, those of the largest
+  /// owners first.
   ByteString departing(Ownership next) {
     ParticipantHost host = replica.proposer().host();
     if (host == null || !enabled()) {
@@ -227,7 +231,8 @@ final class Handovers {
         : ByteString.EMPTY;
   }
 
-  /// Stores what {@link #departing} returned at another shard, in the entry that takes its keys.
+  /// Stores the page that {@link #departing} returned at the source shard, in the entry that takes
+  /// ownership of its keys.
   static void arriving(ByteString page, EntryWriter entry) {
     if (!page.isEmpty()) {
       entry.meta(FIRST_PAGE, page.toByteArray());

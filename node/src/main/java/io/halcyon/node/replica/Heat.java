@@ -18,11 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Which keys a replica is asked for: the last ones of a random sample, from which everything else
-/// is counted when somebody wants to know. A key that makes up a hundredth of the requests is in a
-/// full sample about twenty times.
+/// Samples the keys that a replica serves, to estimate its load and find hot keys. It keeps the
+/// latest random samples in a ring buffer, and computes the statistics on demand. A key with 1% of
+/// the requests appears about twenty times in a full buffer.
 ///
-/// Thread-safe; {@link #asked} is on the path of every request and takes some nanoseconds.
+/// Thread-safe. {@link #asked} is on the path of every request and takes a few nanoseconds.
 final class Heat {
   private static final int ONE_IN = 16;
 
@@ -31,12 +31,12 @@ final class Heat {
 
   private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /// Longer keys are not named, or the sample could take megabytes.
+  /// Longer keys are sampled by token only, or the buffer could take megabytes.
   private static final int KEY_BYTES_MAX = 256;
 
   private static final int HOT_KEYS_MAX = 10;
 
-  /// Fewer of one key may be chance.
+  /// Fewer samples of one key may be chance.
   private static final int HOT_SAMPLES_MIN = 5;
 
   private record Sample(long atNanos, long token, ByteString key) {}
@@ -50,7 +50,7 @@ final class Heat {
     this.clock = clock;
   }
 
-  /// Takes note of a request for a stored key.
+  /// Records a request for a stored key.
   void asked(byte[] buffer, int offset, int length) {
     if (Randomness.onceIn(ONE_IN)) {
       ByteString key =
@@ -61,9 +61,9 @@ final class Heat {
     }
   }
 
-  /// Returns what was asked for in the last half minute.
+  /// Returns the load of the last 30 seconds.
   ///
-  /// @param ring whose virtual nodes are meant
+  /// @param ring defines the virtual nodes by which the load is grouped
   ReplicaLoad load(Ring ring) {
     long now = clock.monotonicNanos();
     List<Sample> recent = new ArrayList<>();
@@ -73,7 +73,7 @@ final class Heat {
         recent.add(sample);
       }
     }
-    // A full sample reaches back less far than the window.
+    // A full buffer covers less time than the window.
     long span =
         recent.size() < SAMPLES
             ? WINDOW_NANOS

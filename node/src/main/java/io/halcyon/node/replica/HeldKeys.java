@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds what the locks and intents of transactions take of a node's heap, over all shards that it
+/// Limits the heap that the locks and intents of transactions use, over all shards that a node
 /// leads (docs/internals/admission-control.md#large-transactions). Only requests for many keys are
-/// refused, so that small transactions go on beside one that has taken all. Thread-safe.
+/// rejected, so that small transactions proceed beside one that has used up the limit. Thread-safe.
 public final class HeldKeys {
-  /// As much as a hundred short keys.
+  /// Smaller requests are always admitted. This is about a hundred short keys.
   private static final long SMALL_BYTES = 100 * LockTable.LOCK_BYTES;
 
   private static final int HEAP_PART = 3;
@@ -30,14 +30,14 @@ public final class HeldKeys {
     return new HeldKeys(Runtime.getRuntime().maxMemory() / HEAP_PART);
   }
 
-  /// A shard holds so many bytes more; fewer, if negative.
+  /// Adds a change in a shard's memory use, in bytes; negative for a decrease.
   void changed(long by) {
     if (by != 0) {
       bytes.addAndGet(by);
     }
   }
 
-  /// Returns why a request may not take its keys; null if it may.
+  /// Returns why a request may not lock or write its keys; null if it may.
   @Nullable Failure refusal(Request request) {
     long wanted =
         switch (request) {

@@ -9,23 +9,25 @@ import io.halcyon.txnwire.TxnCodec;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Tells those who asked a participant what it has answered: after the floor has passed what is
-/// shown (C2), and if the lease has held since they asked (C3).
+/// Delivers the participant's responses to their callers, once the floor has passed the timestamps
+/// that they expose (C2). A call that began under the liveness lease, as it does below cluster
+/// version 12, fails if that lease has lapsed meanwhile (C3).
 ///
-/// Used by the proposer's turn; who waits for the floor is answered by the thread that moves it.
+/// Used by the shard's executor. A response that waits for the floor is sent by the thread that
+/// advances the floor.
 final class HostedAnswers {
   private final Replica replica;
   private final Serving serving;
   private final Consumer<HostedCall.Write> retry;
 
-  /// @param retry continues a write whose attempt was aborted by others
+  /// @param retry retries a write whose attempt was aborted by another transaction
   HostedAnswers(Replica replica, Serving serving, Consumer<HostedCall.Write> retry) {
     this.replica = replica;
     this.serving = serving;
     this.retry = retry;
   }
 
-  /// @param shown the greatest timestamp that the answer depends on
+  /// @param shown the greatest timestamp that the response depends on
   void answer(HostedCall call, Response response, long shown, long lockWaitMillis) {
     switch (call) {
       case HostedCall.Remote remote -> {

@@ -4,9 +4,9 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 
-/// Who has asked something of a participant, and wants to be answered.
+/// A request to the participant, with the callback for its response.
 sealed interface HostedCall {
-  /// Returns the liveness session in which it arrived (rule C3).
+  /// Returns the lease session in which the call arrived; see {@link Serving.Lease#holds}.
   long session();
 
   /// Returns the span of the request; a single read has none of its own.
@@ -20,25 +20,25 @@ sealed interface HostedCall {
 
   /// A coordinator's request.
   ///
-  /// @param checked what the shard owned when the request was found to be in place
+  /// @param checked the ownership against which the request's keys were checked
   record Remote(Request request, Reply reply, long session, Ownership checked)
       implements HostedCall {}
 
-  /// A read of a single operation.
+  /// A read outside a transaction.
   ///
-  /// @param checked what the shard owned when the read was found to be in place
+  /// @param checked the ownership against which the read's keys were checked
   record Read(Request.Read request, RowsReply reply, long session, Ownership checked)
       implements HostedCall {}
 
-  /// A write of a single operation, under the name of one attempt: an attempt that others have
-  /// aborted is followed by the next.
+  /// One attempt of a write outside a transaction. If another transaction aborts the attempt, the
+  /// next attempt follows.
   record Write(PendingWrite write, int attempt, long session) implements HostedCall {}
 
-  /// Receives what a single read has found; otherwise as {@link Reply}.
+  /// Receives the rows of a single read; otherwise like {@link Reply}.
   interface RowsReply {
     void rows(Response.Rows rows);
 
-    /// @param bytes beside those of the rows that it has been given before
+    /// @param bytes in addition to those of the rows that were delivered before
     boolean reserve(long bytes);
 
     void fail(io.halcyon.core.failure.Failure failure);

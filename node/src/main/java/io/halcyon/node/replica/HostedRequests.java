@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What is checked of a coordinator's request before the participant sees it. Stateless.
+/// The checks that a coordinator's request must pass before it reaches the participant. Stateless.
 final class HostedRequests {
   private HostedRequests() {}
 
-  /// Returns why this replica must not serve the request (rules R1 and C3), or null.
+  /// Returns why this replica must not serve the request (rules R1 and C4), or null.
   ///
   /// @param epoch see {@link Ownership#checkRange}
   static @Nullable Failure refusal(
@@ -75,7 +75,7 @@ final class HostedRequests {
     return null;
   }
 
-  /// Of a range that is owned in part, the other keys are passed over.
+  /// Checks the ownership of spans. In a partly owned range, reads skip the keys of other shards.
   static <T> @Nullable Failure spans(
       Ownership ownership, long epoch, List<T> parts, Function<T, Span> spanOf) {
     for (T part : parts) {

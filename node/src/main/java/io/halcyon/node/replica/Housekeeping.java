@@ -5,9 +5,9 @@ import io.halcyon.raftstorage.entry.EntryWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The keyless writes that wait for an entry beside a participant's proposals.
+/// Queues the keyless writes that share entries with the participant's proposals.
 ///
-/// Owned by the proposer's turn.
+/// Owned by the shard's executor.
 final class Housekeeping {
   private final Tenancy tenancy;
   private final int entryBytesMax;
@@ -27,9 +27,9 @@ final class Housekeeping {
     return waiting.isEmpty();
   }
 
-  /// Moves writes into an empty entry until that is full.
+  /// Moves writes into an empty entry until it is full.
   ///
-  /// @param othersWait whether there are proposals; they get every other entry at least
+  /// @param othersWait whether the participant has proposals; they get at least every second entry
   void fill(EntryWriter writer, InFlightEntry entry, boolean othersWait) {
     if (filledLast && othersWait) {
       filledLast = false;
@@ -37,7 +37,7 @@ final class Housekeeping {
     }
     while (!waiting.isEmpty() && (entry.writes.isEmpty() || writer.bytes() < entryBytesMax)) {
       PendingWrite write = waiting.remove();
-      // Judged now, since rulings overtake what waits here.
+      // Checked only now, because ownership changes overtake the writes in this queue.
       Failure refused =
           write.command() instanceof Command.Records records ? tenancy.refusal(records) : null;
       if (refused == null) {

@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One log entry from the moment its evaluation begins until it is applied or known to be lost,
-/// with the writes it carries and the reads that wait for it.
+/// One log entry from the start of its evaluation until it is applied or known to be lost, with its
+/// writes and the reads that wait for it.
 ///
-/// The list of writes belongs to the evaluation and, after it, to the completion; the list of
-/// waiters is guarded by this object's lock.
+/// The list of writes is owned by the evaluating thread, and later by the completing thread. The
+/// list of waiters is guarded by this object's lock.
 final class InFlightEntry {
   final List<PendingWrite> writes = new ArrayList<>();
 
-  /// Proposals of the participant.
+  /// The ids of the participant's proposals in this entry.
   final List<Long> proposals = new ArrayList<>(0);
 
-  /// How many of them somebody waits for.
+  /// The number of those proposals that a caller waits for.
   int awaited;
 
-  /// Who has made them; null if they were evaluated by the plain way.
+  /// The host of the participant that made the proposals; null in plain mode.
   @Nullable ParticipantHost host;
 
   final long session;
@@ -34,7 +34,7 @@ final class InFlightEntry {
   ReplicatedLog.@Nullable Outcome outcome;
   private @Nullable List<Runnable> waiters = new ArrayList<>();
 
-  /// @param session the liveness session under which the entry was evaluated
+  /// @param session the lease session under which the entry was evaluated
   /// @param after the clock before the evaluation begins
   InFlightEntry(long session, long after) {
     this.session = session;
@@ -49,7 +49,7 @@ final class InFlightEntry {
     writes.add(write);
   }
 
-  /// Runs the task once the entry is done: now if it is.
+  /// Runs the task once the entry is done; immediately if it already is.
   void whenDone(Runnable task) {
     synchronized (this) {
       if (waiters != null) {
@@ -60,7 +60,7 @@ final class InFlightEntry {
     task.run();
   }
 
-  /// Marks the entry done and runs what waited for it.
+  /// Marks the entry done and runs the waiting tasks.
   void done() {
     List<Runnable> woken;
     synchronized (this) {

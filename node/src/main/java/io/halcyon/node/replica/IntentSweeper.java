@@ -16,30 +16,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves the intents that a dead router has left on keys that nobody asks for. They would hold
-/// back the shard's resolved timestamp and use up the node's {@link HeldKeys} for ever.
+/// Resolves the intents that a dead router has left on keys that no request touches. They would
+/// hold back the shard's resolved timestamp and use up the node's {@link HeldKeys} limit forever.
 ///
-/// It does what a blocked reader does: it pushes the transaction at its anchor, which aborts it if
-/// its coordinator is silent, and resolves the intents once the outcome is known. The push moves no
+/// It acts like a blocked reader: it pushes the transaction at its anchor, which aborts it if its
+/// coordinator is silent, and resolves the intents once the outcome is known. The push moves no
 /// timestamp, so a live transaction does not notice it.
 ///
 /// Stateless; {@link #sweep} blocks.
 public final class IntentSweeper {
   private static final Logger log = LoggerFactory.getLogger(IntentSweeper.class);
 
-  /// Twice the anchor's heartbeat timeout: nobody waits for these keys, so a router that is merely
-  /// slow gets more time than a blocked reader would give it.
+  /// Twice the anchor's heartbeat timeout. No request waits for these keys, so a router that is
+  /// merely slow gets more time than a blocked reader would give it.
   private static final Duration SILENCE =
       Duration.ofMillis(2 * ParticipantConfig.DEFAULT.heartbeatTimeoutMillis());
 
   private static final int BATCH_KEYS = 1_000;
   private static final int BATCH_BYTES = 256 << 10;
 
-  /// Reaches the leaders of shards.
+  /// Sends requests to the leaders of shards.
   public interface Leaders {
-    /// Sends a request to the leader of the shard that owns `key`, and waits for the answer.
+    /// Sends a request to the leader of the shard that owns `key`, and waits for the response.
     ///
-    /// @throws HalcyonException if there is none in time
+    /// @throws HalcyonException if no response arrives in time
     Response ask(Key key, Request request);
   }
 
@@ -56,7 +56,7 @@ public final class IntentSweeper {
         holder -> nowNanos / 1_000_000 - holder.heardMillis() >= SILENCE.toMillis());
   }
 
-  /// Resolves the intents of silent coordinators whose transactions have ended. What fails is left
+  /// Resolves the intents of silent coordinators whose transactions have ended. Failures are left
   /// to the next call.
   public static void sweep(Replica replica, Leaders leaders, long nowNanos) {
     try {
@@ -73,8 +73,8 @@ public final class IntentSweeper {
     }
   }
 
-  /// Returns null if the transaction is pending or its anchor does not answer; that must not hold
-  /// up the transactions of other anchors.
+  /// Returns a transaction's outcome. Returns null if it is pending or its anchor does not respond,
+  /// which must not delay the transactions of other anchors.
   private static @Nullable TxnOutcome outcome(Leaders leaders, TxnRef txn) {
     try {
       return leaders.ask(txn.anchor(), new Request.Push(txn, 0, 0)) instanceof Response.Ended ended
@@ -90,7 +90,8 @@ public final class IntentSweeper {
     log.atDebug().addKeyValue("failure", e.failure().message()).log("sweep of intents postponed");
   }
 
-  /// One request suffices for a bulk transaction: the participant resolves the rest in pages.
+  /// Resolves a transaction's intents. One request suffices for a bulk transaction: the participant
+  /// resolves the rest in pages.
   private static void resolve(
       Replica replica, Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
     IntentIndex index = replica.intentIndex();

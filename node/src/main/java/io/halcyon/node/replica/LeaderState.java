@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows only in memory, for one term. A new leader starts with an empty one, which
-/// the low-water mark makes safe (rule C1).
+/// A leader's in-memory state for one term. A new leader starts with an empty state, which the
+/// low-water mark makes safe (rule C1).
 ///
-/// Entries are proposed by one thread at a time and complete in log order; the queue is guarded by
+/// Entries are proposed by one thread at a time and complete in log order. The queue is guarded by
 /// this object's lock.
 final class LeaderState {
   final long term;
@@ -22,7 +22,7 @@ final class LeaderState {
   private final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
   private volatile @Nullable InFlightEntry newest;
   private volatile boolean participating;
-  // The one before `newest`.
+  // The entry before `newest`.
   private @Nullable InFlightEntry previous;
 
   LeaderState(long term, long appliedBefore) {
@@ -30,15 +30,14 @@ final class LeaderState {
     this.pending = new PendingKeys(appliedBefore);
   }
 
-  /// Announces an entry before its evaluation begins, so that reads have something to wait for.
+  /// Registers an entry before its evaluation begins, so that reads can wait for it.
   synchronized void begin(InFlightEntry entry) {
     inFlight.add(entry);
     previous = newest;
     newest = entry;
   }
 
-  /// Takes back the entry begun last, which carries nothing. Who waits for it means the entries
-  /// before it too.
+  /// Withdraws the newest entry, which is empty. Its waiters still wait for the earlier entries.
   void abandon(InFlightEntry entry) {
     InFlightEntry before;
     synchronized (this) {
@@ -66,13 +65,13 @@ final class LeaderState {
     write.fail(failure);
   }
 
-  /// Says whether the participant evaluates (ADR-0012). Set by the proposer's turn.
+  /// Sets whether the participant evaluates (ADR-0012). Called by the shard's executor.
   void participating(boolean now) {
     participating = now;
   }
 
-  /// Returns whether the participant evaluates. A read that was told no after it had taken its
-  /// timestamp need not be noted: the participant begins above it.
+  /// Returns whether the participant evaluates. A read that gets false after taking its timestamp
+  /// needs no record in the timestamp cache: a later participant starts above that timestamp.
   boolean participating() {
     return participating;
   }
@@ -81,7 +80,7 @@ final class LeaderState {
     return inFlight.size();
   }
 
-  /// Returns the entry begun last, done or not; null if there was none.
+  /// Returns the newest entry, done or not; null if there has been none.
   @Nullable InFlightEntry newest() {
     return newest;
   }

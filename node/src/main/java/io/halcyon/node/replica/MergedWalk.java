@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Walks over rows like `ShardStore.walk`, but merges in the intents of ended bulk transactions, so
-/// that a pushed-down scan does not wait for their resolution. Blocks. Used once.
+/// Scans rows like `ShardStore.walk`, but merges in the intents of finished bulk transactions, so
+/// that a pushed-down scan does not wait for their resolution. Blocks. Single use.
 final class MergedWalk {
   private static final int PAGES_MAX = 16;
 
@@ -44,14 +44,14 @@ final class MergedWalk {
     return store.onSnapshot(() -> scan.read(state));
   }
 
-  /// Returns the keys of the undecided intents that keep the walk from beginning.
+  /// Returns the keys of the undecided intents that block the start of the scan.
   List<Key> blocking() {
     return page.response() instanceof Response.Blocked blocked
         ? Lists.map(blocked.by(), Response.Obstacle::key)
         : List.of();
   }
 
-  /// Hands out rows, at most up to a page with undecided intents.
+  /// Passes rows to the visitor, and stops at the latest before a page with undecided intents.
   WalkEnd walk(RowVisitor visitor) {
     long shown = 0;
     for (int pages = 1; page.response() instanceof Response.Rows rows; pages++) {
@@ -69,7 +69,7 @@ final class MergedWalk {
     return new WalkEnd(span.start().bytes(), shown);
   }
 
-  /// Returns the last key that the visitor took, if it wants no more; else null.
+  /// Returns the last key that the visitor took if it stopped the scan; otherwise null.
   private static @Nullable Key visit(List<Row> found, RowVisitor visitor) {
     List<Row> rows =
         Lists.filter(

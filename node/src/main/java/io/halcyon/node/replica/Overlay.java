@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What keys hold as seen by the entry that is being evaluated: its own writes over the store.
+/// The view of the keys for the entry that is being evaluated: the entry's own writes on top of the
+/// store.
 ///
 /// Used by one thread at a time.
 final class Overlay {
@@ -24,7 +25,7 @@ final class Overlay {
     this.newest = newest;
   }
 
-  /// Takes the stored versions of the next write's keys.
+  /// Sets the prefetched versions of the next write's keys.
   void prefetched(Map<Key, Slot> versions) {
     prefetched = versions;
   }
@@ -33,13 +34,13 @@ final class Overlay {
     return written.containsKey(new Key(key));
   }
 
-  /// Returns what the key holds at `timestamp`, null when absent, deleted or expired.
+  /// Returns the key's version at `timestamp`; null if it is absent, deleted or expired.
   @Nullable Version current(byte[] key, long timestamp) {
     Version version = stored(key);
     return version == null || Expiry.expired(version.expiresAtMillis(), timestamp) ? null : version;
   }
 
-  /// Returns what the key holds, expired or not; null when absent or deleted.
+  /// Returns the key's version, expired or not; null if it is absent or deleted.
   @Nullable Version stored(byte[] key) {
     Key name = new Key(key);
     Slot slot = written.getOrDefault(name, prefetched.get(name));

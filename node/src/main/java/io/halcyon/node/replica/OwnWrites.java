@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// What a node itself writes to a shard that it leads. Thread-safe; nothing blocks but {@link
-/// #callAndWait}.
+/// The writes that a node itself issues to a shard that it leads. Thread-safe; only {@link
+/// #callAndWait} blocks.
 public final class OwnWrites {
   private static final int COMMAND_BYTES = 64;
   private static final int TIMEOUT_MILLIS = 10_000;
@@ -36,7 +36,7 @@ public final class OwnWrites {
     this.serving = serving;
   }
 
-  /// Commits an entry without effect, which proves that this replica led meanwhile.
+  /// Commits a no-op entry, which proves that this replica was the leader meanwhile.
   ///
   /// @return whether it was committed in a term of this replica
   public CompletableFuture<Boolean> confirm() {
@@ -53,9 +53,10 @@ public final class OwnWrites {
     return rule((tenancy, entry) -> tenancy.owning(ring, entry));
   }
 
-  /// Writes records of moving tokens, or removes them.
+  /// Writes or removes records of moving tokens.
   ///
-  /// @param session in which they are taken in; null to remove what is left of moved tokens
+  /// @param session the session in which they are imported; null to remove the leftovers of moved
+  ///     tokens
   /// @return whether they were written
   public CompletableFuture<Boolean> records(
       @Nullable Session session, TokenSet tokens, byte[] effects) {
@@ -67,14 +68,14 @@ public final class OwnWrites {
     return housekeeping(new Command.Records(null, tokens, effects, true), effects.length);
   }
 
-  /// Changes what the shard owns or takes in.
+  /// Changes the shard's ownership or its import session.
   ///
-  /// @return whether it was allowed, and committed
+  /// @return whether the change was allowed and committed
   CompletableFuture<Boolean> rule(Ruling ruling) {
     return housekeeping(new Command.Rule(ruling, false));
   }
 
-  /// The same in an entry at which the store holds all of the shard's locks.
+  /// Like {@link #rule}, but in an entry at which all of the shard's locks are saved in the store.
   CompletableFuture<Boolean> ruleWithSavedLocks(Ruling ruling) {
     return replica
         .proposer()
@@ -82,15 +83,16 @@ public final class OwnWrites {
         .whileSuspended(() -> housekeeping(new Command.Rule(ruling, true)));
   }
 
-  /// Deletes versions whose time to live has passed; call it on the leader.
+  /// Deletes versions whose TTL has passed. Must be called on the leader.
   public CompletableFuture<Boolean> expire(List<byte[]> storedKeys, List<Long> timestamps) {
     int bytes = storedKeys.stream().mapToInt(key -> COMMAND_BYTES + key.length).sum();
     return housekeeping(new Command.Expire(storedKeys, timestamps), bytes);
   }
 
-  /// Sees to it that an applied bound covers timestamps up to now; several callers share one entry.
+  /// Commits an entry whose bound covers all timestamps up to now. Concurrent callers share one
+  /// entry.
   ///
-  /// @return whether it was committed; ask {@link LogBound#covers} again
+  /// @return whether it was committed; the caller must check {@link LogBound#covers} again
   CompletableFuture<Boolean> renewBound() {
     synchronized (renewalLock) {
       if (renewal == null || renewal.isDone()) {
@@ -159,7 +161,8 @@ public final class OwnWrites {
     return done;
   }
 
-  /// Lets go what is remembered of requests made before a time, on every replica.
+  /// Advances the deduplication horizon on every replica, so that the outcomes of older requests
+  /// may be dropped.
   public CompletableFuture<Boolean> forget(long beforeMillis) {
     return housekeeping(new Command.Forget(beforeMillis));
   }

@@ -11,8 +11,8 @@ import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard owns according to its own replicated record (rule R1). Immutable, but for the
-/// {@link Heat} that it keeps up.
+/// The tokens that a shard owns according to its own replicated record (rule R1). Immutable, except
+/// for the {@link Heat} that it updates.
 final class Ownership {
   /// Name of the replicated record.
   static final byte[] META = "ownership".getBytes(java.nio.charset.StandardCharsets.UTF_8);
@@ -27,7 +27,8 @@ final class Ownership {
     this.heat = heat;
   }
 
-  /// A shard that owns nothing yet, or the system shard, which owns all system keys.
+  /// Returns the ownership of a shard that owns nothing yet, or of the system shard, which owns all
+  /// system keys.
   static Ownership none(ShardId shard, Heat heat) {
     return new Ownership(shard, null, heat);
   }
@@ -44,8 +45,8 @@ final class Ownership {
     return ring == null ? new Epoch(0) : ring.epoch();
   }
 
-  /// Returns why the shard must not serve a request for this stored key, or null if it may; then
-  /// the request counts as one for the key.
+  /// Returns why the shard must not serve a request for this stored key, or null. An accepted
+  /// request is counted in the load sample.
   @Nullable Failure check(byte[] buffer, int offset, int length) {
     Failure refused = refusal(buffer, offset, length);
     if (refused == null && ring != null) {
@@ -80,16 +81,16 @@ final class Ownership {
     return ring == null ? TokenSet.EMPTY : ring.tokensOf(shard);
   }
 
-  /// Returns whether the shard owns any of some tokens.
+  /// Returns whether the shard owns any of the given tokens.
   boolean ownsAny(TokenSet tokens) {
     return ring != null && ring.ownsAny(shard, tokens);
   }
 
-  /// Returns why a range must not be read, or null if it may: what the shard owns must be what the
-  /// asker takes it to own, or keys would be missing, or told twice.
+  /// Returns why a range must not be read, or null if it may. The shard's ownership must be the one
+  /// that the caller assumes, or keys would be missed or returned twice.
   ///
-  /// @param known the epoch with which, as far as the asker knows, what the shard owns last
-  ///   changed; 0 if it asks no other shard
+  /// @param known the epoch of the shard's last ownership change, as the caller knows it; 0 if the
+  ///     caller reads no other shard
   @Nullable Failure checkRange(long known) {
     if (shard.equals(ShardId.SYSTEM)) {
       return null;
@@ -104,12 +105,13 @@ final class Ownership {
             "this replica of shard " + shard + " has yet to hear of epoch " + known);
   }
 
-  /// Returns whether a stored key found in the shard belongs to it (not a leftover of movement).
+  /// Returns whether a key in the shard's store belongs to the shard, and is not a leftover of a
+  /// move or split.
   boolean owns(byte[] storedKey) {
     return owns(storedKey, storedKey.length);
   }
 
-  /// The same of a key at the beginning of a buffer.
+  /// Returns whether the shard owns the key at the start of a buffer.
   boolean owns(byte[] buffer, int length) {
     return refusal(buffer, 0, length) == null;
   }

@@ -33,13 +33,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the participant of a shard's leader, as `io.halcyon.txn.participant` asks it of a shell,
-/// from the first request of a transaction in a term until there has been none for a while
-/// (ADR-0012).
+/// Runs the participant state machine (`io.halcyon.txn.participant`) at a shard's leader: feeds it
+/// inputs and performs its effects. A host exists from the first transactional request in a term
+/// until the shard has had none for a while (ADR-0012).
 ///
-/// Single operations take part as long as it exists: writes as `Apply`, reads as reads of nobody.
+/// While it exists, single operations also go through the participant: writes as `Apply`, and reads
+/// as reads without a transaction.
 ///
-/// Owned by the proposer's turn, but for what says otherwise.
+/// Owned by the shard's executor, unless a member states otherwise.
 final class ParticipantHost {
   private static final int CACHE_SLOTS = 1 << 16;
   private static final int CACHE_RANGES = 256;
@@ -49,7 +50,8 @@ final class ParticipantHost {
   private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
 
-  /// Further behind than this what is complete is only because nothing happens.
+  /// If {@link #complete} lags the clock by more than this, the shard is idle and needs a run to
+  /// advance its closed timestamp.
   static final long CLOSING_LAG_MAX = 2 * Closing.PROMPT_LAG;
 
   private final Replica replica;
@@ -68,15 +70,17 @@ final class ParticipantHost {
   // Filled by the read pool.
   private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
   private final Deque<Effect.Propose> ready = new ArrayDeque<>();
-  // What nobody waits for: it goes along with other proposals, or when it has waited for long.
+  // Proposals that no caller waits for. They share an entry with other proposals, or are proposed
+  // after a delay.
   private final Deque<Effect.Propose> patient = new ArrayDeque<>();
-  // One of these goes into an entry, so that short proposals do not queue behind them all.
+  // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
   private final Deque<Effect.Propose> large = new ArrayDeque<>();
   private final Housekeeping housekeeping;
   private final StagedLoads loads;
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents;
-  // Calls that are answered while an entry lands have waited for it.
+  // The entry whose completion is being processed. Calls that get their response meanwhile have
+  // waited for it.
   private @Nullable InFlightEntry landing;
   private long lastCall;
   private int proposalsInLog;
@@ -88,10 +92,10 @@ final class ParticipantHost {
   private volatile long closedForWatches;
   private volatile boolean locked;
 
-  /// Begins; no entry may be in flight.
+  /// Creates a host. No entry may be in flight.
   ///
-  /// The mark at or below which everything counts as read is taken after the leader shows this host
-  /// to readers: a plain read that has not seen it took its timestamp before.
+  /// The timestamp cache's low-water mark is taken after the leader has announced the participant
+  /// to readers. A plain-mode read that missed the announcement took its timestamp earlier.
   static ParticipantHost begin(
       Replica replica, Serving serving, ReplicaConfig config, LeaderState leader, LockTable locks) {
     leader.participating(true);
@@ -110,7 +114,7 @@ final class ParticipantHost {
     this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
     this.loads = new StagedLoads(replica);
     this.participants = participantConfig(config);
-    // Writes that were acknowledged took their timestamps from this clock, too.
+    // Acknowledged writes also took their timestamps from this clock.
     long mark = serving.clock().now();
     TermBound bound = TermBound.of(replica.bound(), leader.term);
     long lowWater = Math.max(mark, replica.store().closedTs());
@@ -140,7 +144,7 @@ final class ParticipantHost {
         defaults.heardMax());
   }
 
-  /// The mark of the term, or of the switch if that is above.
+  /// Raises the term's low-water mark to the timestamp at which the participant started.
   private record RaisedBound(TermBound bound, long mark) implements TermBound {
     @Override
     public long lowWater() {
@@ -153,18 +157,18 @@ final class ParticipantHost {
     }
   }
 
-  /// Returns whether a call was found to be in place by what the shard owns now (R1).
+  /// Returns whether a call was checked against this host's ownership (R1).
   boolean takes(HostedCall call) {
     return switch (call) {
       case HostedCall.Remote remote -> remote.checked() == ownership;
       case HostedCall.Read read -> read.checked() == ownership;
-      // Its keys are checked in the same turn.
+      // A write's keys are checked in the same run.
       case HostedCall.Write _ -> true;
     };
   }
 
-  /// Takes what somebody asks. Everything checked about its keys holds as long as the ownership
-  /// does, with which this host ends.
+  /// Submits a call to the participant. The checks of its keys stay valid, because this host ends
+  /// when the ownership changes.
   void ask(HostedCall call) {
     if (calls.size() >= config.queuedOpsMax()) {
       HostedAnswers.fail(
@@ -193,7 +197,8 @@ final class ParticipantHost {
     }
   }
 
-  /// What the node does for itself has no request id; nobody will ever repeat it.
+  /// Returns a write's request id. An internal write has none and is never retried, so it gets a
+  /// fresh id.
   private RequestId idOf(HostedCall.Write write) {
     Command command = write.write().command();
     return command.serves()
@@ -210,17 +215,17 @@ final class ParticipantHost {
     step(new Input.Asked(lastCall, request, untilMillis));
   }
 
-  /// Takes a write whose command is keyless.
+  /// Queues a write whose command is keyless.
   void keep(PendingWrite write) {
     housekeeping.add(write);
   }
 
-  /// Continues a write whose attempt was aborted by others.
+  /// Retries a write whose attempt was aborted by another transaction.
   private void retry(HostedCall.Write aborted) {
     ask(new HostedCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session()));
   }
 
-  /// The fate of an entry is known.
+  /// Reports the outcome of an entry to the participant.
   void landed(InFlightEntry entry, boolean applied) {
     landing = entry;
     proposalsInLog -= entry.proposals.size();
@@ -233,7 +238,7 @@ final class ParticipantHost {
     landing = null;
   }
 
-  /// Returns whether a proposal is in an entry whose fate it has not been told.
+  /// Returns whether a proposal is in an entry whose outcome the participant has not received yet.
   boolean awaitsLog() {
     return proposalsInLog > 0;
   }
@@ -243,12 +248,12 @@ final class ParticipantHost {
     step(new Input.Landed(proposal, applied));
   }
 
-  /// Has the participant index the stored intents, even if nobody asks anything.
+  /// Makes the participant index the stored intents, even if no request arrives.
   void start() {
     step(new Input.BoundMoved());
   }
 
-  /// Hands the participant a read that is done; returns whether there are more.
+  /// Passes one completed read to the participant, and returns whether there are more.
   boolean completeRead() {
     Input done = readsDone.poll();
     if (done != null) {
@@ -262,7 +267,8 @@ final class ParticipantHost {
     step(new Input.Tick());
   }
 
-  /// Steps may cause others; those are taken after, never inside.
+  /// Steps the participant. Inputs that a step causes are queued and processed afterwards, never
+  /// reentrantly.
   private void step(Input input) {
     next.add(input);
     if (next.size() > 1) {
@@ -279,7 +285,7 @@ final class ParticipantHost {
     locked = participant.lockBytes() > 0;
   }
 
-  /// Returns whether any transaction holds or awaits a lock here. Any thread.
+  /// Returns whether any transaction holds or awaits a lock here. Callable from any thread.
   boolean hasLocks() {
     return locked;
   }
@@ -313,7 +319,7 @@ final class ParticipantHost {
       case Effect.Refuse refuse -> fail(refuse.call(), refuse.failure());
       case Effect.RenewBound _ -> {
         replica.metrics().boundRenewal();
-        // The entry lands like any other, and moves the bound.
+        // The entry completes like any other, and advances the bound.
         var _ = replica.own().renewBound();
       }
     }
@@ -357,8 +363,8 @@ final class ParticipantHost {
     patient.add(propose);
   }
 
-  /// Returns how long changes may wait for others to go along with: their transaction was answered
-  /// before.
+  /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
+  /// its transaction has already had its response.
   private static long patienceNanos(List<Change> changes) {
     long patience = FORGET_PATIENCE_NANOS;
     for (Change change : changes) {
@@ -387,7 +393,7 @@ final class ParticipantHost {
     return serving.nowNanos() - patientNanos >= 0 || participant.awaitsLanding();
   }
 
-  /// Returns how many proposals somebody waits for.
+  /// Returns the number of proposals that a caller waits for.
   int ready() {
     return ready.size() + large.size() + loads.readyCount();
   }
@@ -397,7 +403,7 @@ final class ParticipantHost {
     return !large.isEmpty() || loads.readyCount() > 0;
   }
 
-  /// Moves what is ready into an entry, as far as it fits.
+  /// Moves ready proposals into an entry until it is full.
   void fill(EntryWriter writer, InFlightEntry entry) {
     long latest = 0;
     Effect.Propose load = loads.begin(writer, large::add);
@@ -418,8 +424,8 @@ final class ParticipantHost {
       latest = Math.max(latest, write(propose, writer, entry));
     }
     if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
-      // Without a horizon each replica drops outcomes by its own clock, and a long transaction
-      // could miss that its request has committed.
+      // Without a deduplication horizon each replica drops outcomes by its own clock, and a long
+      // transaction could miss that its request has committed.
       writer.forgetBefore(1);
     }
     if (latest > 0) {
@@ -427,7 +433,7 @@ final class ParticipantHost {
     }
   }
 
-  /// Returns the proposal's greatest timestamp.
+  /// Writes a proposal into the entry, and returns its greatest timestamp.
   private long write(Effect.Propose propose, EntryWriter writer, InFlightEntry entry) {
     changes.write(propose.changes(), writer);
     entry.proposals.add(propose.proposal());
@@ -435,8 +441,8 @@ final class ParticipantHost {
     return propose.latest();
   }
 
-  /// Promises that nothing more is written at or below a timestamp some way behind, and returns the
-  /// greatest so promised. Behind, because what is closed pushes the transactions under way.
+  /// Advances the closed timestamp, at or below which nothing more is written, and returns it. It
+  /// lags behind the clock, because closing pushes the transactions in progress.
   long close() {
     boolean prompt = leader.closing.prompt(serving.nowNanos());
     long lag = prompt ? Closing.PROMPT_LAG : leader.closing.lag();
@@ -450,21 +456,21 @@ final class ParticipantHost {
     return closed;
   }
 
-  /// Returns a timestamp up to which everything in some spans is applied and nothing more will be
-  /// written, for watches; 0 until a turn has seen that they want it ({@link Closing#want}). Any
-  /// thread.
+  /// Returns, for watches, a timestamp up to which all writes in the spans are applied and no more
+  /// can occur. Returns 0 until a run has seen a request for prompt closing ({@link Closing#want}).
+  /// Callable from any thread.
   long complete(List<Span> spans) {
-    // In this order: every intent at or below what is closed has been indexed.
+    // Read in this order: every intent at or below the closed timestamp has been indexed.
     long promised = closedForWatches;
     return Math.min(promised, intents.earliest(spans) - 1);
   }
 
-  /// Any thread.
+  /// Returns the index of intents. Callable from any thread.
   IntentIndex intents() {
     return intents;
   }
 
-  /// Returns for how long nothing happens unless somebody asks.
+  /// Returns the time until the participant needs its next tick, if no request arrives.
   long quietMillis() {
     if (participant.hasWaiters()) {
       return participants.tickMillis();
@@ -477,17 +483,18 @@ final class ParticipantHost {
     return locks;
   }
 
-  /// Returns whether this host is of the leader's term.
+  /// Returns whether this host belongs to the leader's term.
   boolean belongsTo(@Nullable LeaderState now) {
     return now == leader;
   }
 
-  /// Returns whether this host is of the leader's term and of what the shard owns now.
+  /// Returns whether this host belongs to the leader's term and the shard's current ownership.
   boolean serves(@Nullable LeaderState now) {
     return now == leader && ownership == replica.ownership();
   }
 
-  /// Returns whether no transaction takes part any more, nor has for a while.
+  /// Returns whether the shard has no transactional state, and has had no transactional request for
+  /// a while.
   boolean idle() {
     return serving.nowNanos() - usedNanos > IDLE_NANOS
         && calls.isEmpty()
@@ -498,7 +505,8 @@ final class ParticipantHost {
         && participant.lockHolders().isEmpty();
   }
 
-  /// Ends: nobody is answered any more but with a failure. What is in the log may take effect.
+  /// Stops the host and fails all pending calls. Proposals that are in the log may still take
+  /// effect.
   void end(Failure failure) {
     List<HostedCall> left = List.copyOf(calls.values());
     calls.clear();

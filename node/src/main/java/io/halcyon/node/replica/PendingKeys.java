@@ -4,15 +4,14 @@ import io.halcyon.core.ring.Tokens;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Which keys have writes on their way through the log, and when keys were last written, both by
+/// Tracks which keys have writes in flight, and when keys were last written. Both are tracked per
 /// stripe of the key's hash.
 ///
-/// Exactness is not needed: a collision makes a read wait for a write that does not concern it, or
-/// takes a later timestamp for the last write, and never the other way round. In exchange nothing
-/// is allocated per write.
+/// Collisions are safe: they only make a read wait for an unrelated write, or overestimate the
+/// timestamp of the last write. In exchange, nothing is allocated per write.
 ///
-/// A writer calls {@link #begin} *before* it takes its timestamp, a reader takes its timestamp
-/// *before* it asks {@link #inFlight}: so a read at r sees every write at or below r as pending or
+/// A writer calls {@link #begin} *before* it takes its timestamp, and a reader takes its timestamp
+/// *before* it calls {@link #inFlight}. So a read at r sees every write at or below r as pending or
 /// applied (rule C1).
 ///
 /// Thread-safe.
@@ -28,8 +27,8 @@ final class PendingKeys {
     this.appliedBefore = appliedBefore;
   }
 
-  /// Takes note that others have applied writes up to a timestamp, unseen by this object; none of
-  /// them is in flight any more.
+  /// Records that writes up to a timestamp were applied without this object tracking them. None of
+  /// them is still in flight.
   void appliedUnseen(long upTo) {
     appliedBefore = upTo;
   }
@@ -46,7 +45,7 @@ final class PendingKeys {
     counts.incrementAndGet(stripe);
   }
 
-  /// Ends a write; call it after the store has it, or after it is certain never to.
+  /// Ends a write. Call this after the write is applied, or is certain never to be.
   ///
   /// @param appliedAt the write's timestamp, 0 if it was not applied
   void end(int stripe, long appliedAt) {
@@ -60,8 +59,8 @@ final class PendingKeys {
     return counts.get(stripe) > 0;
   }
 
-  /// Returns whether a write above `readAt` may have been applied, or be about to be. Asked after
-  /// the store was read, a no means that the store showed none.
+  /// Returns whether a write above `readAt` may have been applied, or be about to be. If called
+  /// after a store read, false means that the read saw no such write.
   boolean writtenAfter(int stripe, long readAt) {
     return inFlight(stripe) || lastApplied(stripe) > readAt;
   }

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A write from its arrival until it is answered. Owned by the proposer's turn until it is
-/// proposed, then by the completion of its entry.
+/// A write from its arrival until its response. Owned by the shard's executor until it is proposed,
+/// then by the thread that completes its entry.
 final class PendingWrite {
   static final int[] NO_STRIPES = {};
 
@@ -27,13 +27,14 @@ final class PendingWrite {
   private long commitTimestamp;
   private long requiredTerm;
 
-  /// Makes a write of the node's own, which has no binding.
+  /// Creates an internal write, which has no request fingerprint.
   PendingWrite(Command command, int bytes, Reply reply, long deadlineNanos) {
     this(command, null, bytes, reply, deadlineNanos);
   }
 
-  /// @param binding of its request id; null if the router sent none
-  /// @param bytes what it counts in queues and entries
+  /// @param binding the fingerprint that is stored with its request id; null if the router sent
+  ///     none
+  /// @param bytes its size for the limits of queues and entries
   PendingWrite(
       Command command,
       @Nullable RequestBinding binding,
@@ -47,7 +48,7 @@ final class PendingWrite {
     this.deadlineNanos = deadlineNanos;
   }
 
-  /// Allows the write in one term only, because what it rests on was judged in it; 0 for any term.
+  /// Restricts the write to the term in which its preconditions were checked; 0 for any term.
   void onlyIn(long term) {
     requiredTerm = term;
   }
@@ -68,7 +69,7 @@ final class PendingWrite {
     return binding;
   }
 
-  /// Returns why a write with the same request id is no retry of this one; null if it is.
+  /// Returns why a write with the same request id is not a retry of this one; null if it is.
   @Nullable Failure refusalOf(PendingWrite other) {
     if (binding != null && other.binding != null) {
       return binding.refusal(other.binding);
@@ -83,7 +84,7 @@ final class PendingWrite {
     return nowNanos - deadlineNanos > 0;
   }
 
-  /// Returns until when somebody waits for the answer, on the node's monotonic clock.
+  /// Returns the caller's deadline, on the node's monotonic clock.
   long deadlineNanos() {
     return deadlineNanos;
   }
@@ -92,7 +93,7 @@ final class PendingWrite {
     return bytes;
   }
 
-  /// Takes note of the stripes that it holds as pending.
+  /// Records the stripes that this write has marked as pending.
   void holds(int[] held) {
     stripes = held;
   }
@@ -107,14 +108,15 @@ final class PendingWrite {
     refusal = evaluated.failure();
   }
 
-  /// Returns its commit timestamp; 0 for what has none.
+  /// Returns the commit timestamp; 0 for a keyless write.
   long commitTimestamp() {
     return commitTimestamp;
   }
 
-  /// Lets a retry that arrived while the first try is under way share its answer.
+  /// Attaches a retry that arrived while this attempt is in flight, so that both get the same
+  /// response.
   ///
-  /// @return false if the first try was answered already
+  /// @return false if this attempt has already had its response
   synchronized boolean share(PendingWrite retry) {
     if (answered) {
       return false;
@@ -126,7 +128,7 @@ final class PendingWrite {
     return true;
   }
 
-  /// Answers with what the evaluation gave.
+  /// Responds with the result of the evaluation.
   void answer() {
     if (refusal == null) {
       succeed(result);

@@ -11,17 +11,17 @@ import io.halcyon.txn.record.RequestOutcome;
 import java.util.List;
 import java.util.Map;
 
-/// The evaluation of one entry's writes by the plain way: of single operations, as long as no
-/// transaction takes part in the shard (ADR-0012).
+/// Evaluates one entry's writes in plain mode, the fast path for single operations while no
+/// transaction uses the shard (ADR-0012).
 ///
-/// Used by the proposer's turn.
+/// Used by the shard's executor.
 final class PlainBatch {
-  /// What an evaluation did with a write.
+  /// The outcome of evaluating a write.
   enum Step {
-    /// It is answered, or shares the answer of its first try.
+    /// The write has its response, or shares the response of its first attempt.
     SETTLED,
     IN_ENTRY,
-    /// It must wait for entries in flight, or for the disk.
+    /// The write must wait for entries in flight, or for the disk.
     DEFERRED
   }
 
@@ -74,8 +74,8 @@ final class PlainBatch {
     if (refused != null) {
       return refuse(write, refused);
     }
-    // The first look at a term's store says whether there are intents, which only the participant
-    // respects.
+    // Only the participant respects intents, and whether there are any is known only once the
+    // term's first entry is applied.
     if (command.serves() && (!replica.bound().ready() || replica.mayHoldIntents())) {
       return Step.DEFERRED;
     }
@@ -101,11 +101,12 @@ final class PlainBatch {
     return Step.SETTLED;
   }
 
-  /// Answers, or attaches to its first try, a write whose id is known.
+  /// Deduplicates a write whose request id is known: responds to it, or attaches it to its first
+  /// attempt. Returns false for a new request.
   private boolean recognised(PendingWrite write) {
     RequestId id = write.command().id();
     PendingWrite first = leader.writesById.putIfAbsent(id, write);
-    // What was deferred before is its own first try.
+    // A write that was deferred earlier finds itself as the first attempt.
     if (first != null && first != write) {
       Failure mismatch = first.refusalOf(write);
       if (mismatch != null) {
@@ -116,10 +117,11 @@ final class PlainBatch {
         return true;
       }
       if (!leader.writesById.replace(id, first, write)) {
-        // The first try is done, and has left its outcome or nothing at all.
+        // The first attempt has completed, and has left either its outcome or nothing.
         leader.writesById.put(id, write);
       } else if (!hasCachedOutcome(id)) {
-        // Answered and not done: whether it will be applied is not known in this term.
+        // The first attempt has had its response but has not completed. This term cannot know
+        // whether it will be applied.
         leader.writesById.put(id, first);
         write.fail(replica.notLeader());
         return true;
@@ -180,8 +182,8 @@ final class PlainBatch {
     return Step.IN_ENTRY;
   }
 
-  /// Returns a timestamp above everything this clock has given or merged, and above the term's
-  /// low-water mark (C1); -1 if this replica does not lead any more.
+  /// Returns a timestamp above all that this clock has issued or merged, and above the term's
+  /// low-water mark (C1); -1 if this replica is no longer the leader.
   private long commitTimestamp() {
     long timestamp = serving.clock().now();
     long lowWater = replica.bound().lowWater(leader.term);

@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Group commit at the leader: evaluates queued writes one after the other into log entries and
-/// proposes them. While entries are in flight writes collect, so that a busy shard fills its
-/// entries and a lone write leaves at once; no timer, unless {@link Gathering} is configured.
+/// Implements group commit at the leader: evaluates queued writes in order into log entries, and
+/// proposes them. Writes accumulate while entries are in flight, so a busy shard fills its entries
+/// and a lone write is proposed at once. Only {@link Gathering} adds a delay.
 ///
-/// Evaluation is done by one thread at a time ({@link Turns}); {@link #submit} and {@link #kick}
-/// are called by any thread and never block.
+/// The leader has two modes (ADR-0012). In plain mode, {@link PlainBatch} evaluates the writes.
+/// While transactions use the shard, the participant in {@link ParticipantHost} evaluates them.
+///
+/// Evaluation runs on the shard's executor ({@link Turns}), one thread at a time. {@link #submit}
+/// and {@link #kick} may be called by any thread and never block.
 final class Proposer {
   private static final Logger log = LoggerFactory.getLogger(Proposer.class);
 
-  /// More queued writes than this are not evaluated on the caller's thread.
+  /// With more queued writes than this, evaluation runs on the pool instead of the caller's thread.
   private static final int TURN_OPS_ON_CALLER = 256;
 
   private final Replica replica;
@@ -36,7 +39,7 @@ final class Proposer {
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
   private final Backlog backlog;
   private final Turns turns;
-  // Owned by the turn.
+  // Owned by the shard's executor.
   private final EntryWriter writer = new EntryWriter();
   private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
   private boolean loadWaits;
@@ -45,13 +48,13 @@ final class Proposer {
   private final AtomicBoolean alarmed = new AtomicBoolean();
   private final ConcurrentLinkedQueue<HostedCall> asked = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<InFlightEntry> landed = new ConcurrentLinkedQueue<>();
-  // When the participant is to be called though nothing happens; owned by the turn.
+  // The time of the participant's next tick. Owned by the shard's executor.
   private long tickNanos = Long.MAX_VALUE;
   private final AtomicBoolean ticks = new AtomicBoolean();
   private final Rulings rulings;
   private final Rulings suspendedRulings;
   private final Handovers handovers;
-  // Owned by the turn, but for what it says itself.
+  // Null in plain mode. Owned by the shard's executor, except for the host's thread-safe methods.
   private volatile @Nullable ParticipantHost host;
 
   Proposer(Replica replica, Serving serving, ReplicaConfig config, Evaluation evaluation) {
@@ -69,15 +72,16 @@ final class Proposer {
     this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
   }
 
-  /// Queues a write; it is evaluated after the next {@link #kick}.
+  /// Queues a write. It is evaluated after the next {@link #kick}.
   void submit(PendingWrite write) {
     if (write.command() instanceof Command.Confirm) {
-      // A term cannot begin without it, nor a read go on; there are only ever a few.
+      // New terms and reads depend on these no-ops, and there are only ever a few.
       backlog.admitAnyway(write.bytes());
       queue.add(write);
       return;
     }
-    // What the node writes for itself keeps reads and movements going, and is never too late.
+    // Reads and token moves depend on internal writes, so those are never rejected for their
+    // deadline.
     Failure refused =
         backlog.admit(
             write.bytes(),
@@ -93,13 +97,13 @@ final class Proposer {
     queue.add(write);
   }
 
-  /// Queues a change of what the shard owns or takes in; it is evaluated when nothing is in flight.
+  /// Queues an ownership change. It is evaluated when no entry is in flight.
   void rule(PendingWrite write) {
     boolean locksSaved = write.command() instanceof Command.Rule rule && rule.locksSaved();
     (locksSaved ? suspendedRulings : rulings).add(write);
   }
 
-  /// Queues what is for the participant, which begins to evaluate if it does not yet.
+  /// Queues a call for the participant. The next run starts the participant if necessary.
   void ask(HostedCall call) {
     asked.add(call);
   }
@@ -108,22 +112,24 @@ final class Proposer {
     return handovers;
   }
 
-  /// Returns the participant's host while it evaluates.
+  /// Returns the participant's host; null in plain mode.
   @Nullable ParticipantHost host() {
     return host;
   }
 
-  /// Hands the participant the fate of an entry of its own; `kick` follows.
+  /// Queues a completed entry for the participant that proposed it. The caller then calls {@link
+  /// #kick}.
   void landed(InFlightEntry entry) {
     landed.add(entry);
   }
 
-  /// Sees to it that a turn runs after this call, on another thread.
+  /// Schedules a run after this call, on another thread.
   void kick() {
     turns.kick();
   }
 
-  /// The same, on the calling thread if there is not much to do. The caller holds no lock.
+  /// Like {@link #kick}, but runs on the calling thread if few writes are queued. The caller must
+  /// hold no lock.
   void kickHere() {
     if (backlog.ops() <= TURN_OPS_ON_CALLER) {
       turns.kickHere();
@@ -132,7 +138,7 @@ final class Proposer {
     }
   }
 
-  /// Takes note that the shard is being read.
+  /// Records that the shard is serving reads.
   void read() {
     gathering.read();
   }
@@ -145,7 +151,7 @@ final class Proposer {
     return backlog.ops();
   }
 
-  /// Returns whether to go on.
+  /// Executes one step of a run, and returns whether there may be more work.
   private boolean step() {
     try {
       return evaluateSome();
@@ -154,14 +160,15 @@ final class Proposer {
     } catch (InvariantViolation e) {
       replica.storeFailed(new Failure.Internal("invariant violated: " + e.getMessage()));
     } catch (RuntimeException e) {
-      // The outermost loop of this thread's work: a bug stops the replica rather than its queue.
+      // The run's outermost handler: a bug stops the replica instead of leaving its queue stuck.
       log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("evaluation failed");
       replica.storeFailed(new Failure.Internal("evaluation failed: " + e));
     }
     return false;
   }
 
-  /// A store that is being closed or swapped is no fault: the term is over then.
+  /// Handles a store failure. A store that is being closed or replaced is not a fault; the term has
+  /// ended then.
   private void unusable(Failure failure) {
     if (failure instanceof Failure.Unavailable) {
       refuseAll(replica.leader(), failure);
@@ -178,7 +185,7 @@ final class Proposer {
       refuseAll(null, replica.notLeader());
       return false;
     }
-    // Read first: only an entry in flight can open the term or change the ownership.
+    // Read first: only an entry in flight can make the term ready or change the ownership.
     boolean quiet = leader.inFlightCount() == 0;
     if (handovers.pending()) {
       if (!quiet || !hostSettled(leader)) {
@@ -193,13 +200,14 @@ final class Proposer {
       return false;
     }
     if (handovers.pending()) {
-      return true; // a ruling was applied just now
+      return true; // an ownership change has just been applied
     }
     ParticipantHost participant = host;
     return participant == null ? plain(leader) : participate(leader, participant);
   }
 
-  /// Evaluates single operations; returns whether to go on.
+  /// Evaluates in plain mode, or switches to the participant. Returns whether there may be more
+  /// work.
   private boolean plain(LeaderState leader) {
     int inFlight = leader.inFlightCount();
     boolean wanted = loadWaits || !asked.isEmpty() || replica.mayHoldIntents();
@@ -263,7 +271,8 @@ final class Proposer {
         .log("the participant evaluates");
   }
 
-  /// Has the participant evaluate what there is time for; returns whether to go on.
+  /// Lets the participant evaluate until the time slice ends. Returns whether there may be more
+  /// work.
   private boolean participate(LeaderState leader, ParticipantHost participant) {
     deliverLanded(participant);
     if (ticks.compareAndSet(true, false)) {
@@ -298,7 +307,7 @@ final class Proposer {
     if (asked.isEmpty() && participant.idle()) {
       leader.pending.appliedUnseen(serving.clock().now());
       endHost(replica.notLeader());
-      // Its index has no intents, and knows all but those of a later leader.
+      // The participant's index is empty, and it covers all intents except those of a later leader.
       replica
           .intents()
           .recheck(() ->
@@ -322,8 +331,8 @@ final class Proposer {
     }
   }
 
-  /// Lets the participant answer its applied writes before a handover ends it, so that no write
-  /// becomes ambiguous. Returns false while the fate of an entry has yet to arrive.
+  /// Lets the participant respond to its applied writes before a handover stops it, so that no
+  /// write becomes ambiguous. Returns false while the outcome of an entry is pending.
   private boolean hostSettled(LeaderState leader) {
     ParticipantHost participant = host;
     if (participant == null || !participant.serves(leader)) {
@@ -333,7 +342,7 @@ final class Proposer {
     return !participant.awaitsLog();
   }
 
-  /// Hands the participant what was asked of it, as far as there is time.
+  /// Passes queued calls to the participant until the time slice ends.
   private void hostAsked(ParticipantHost participant) {
     do {
       HostedCall call = asked.poll();
@@ -348,7 +357,8 @@ final class Proposer {
     } while (!turns.sliceIsOver());
   }
 
-  /// Whoever waits does not wait for an entry that nobody waits for.
+  /// Returns whether another entry may be proposed. One extra entry is allowed if the newest has no
+  /// waiting caller, so that callers do not queue behind cleanup.
   private boolean mayPropose(LeaderState leader, ParticipantHost participant) {
     int inFlight = leader.inFlightCount();
     InFlightEntry newest = leader.newest();
@@ -394,7 +404,7 @@ final class Proposer {
     propose(leader, entry);
   }
 
-  /// Calls the participant after a while, though nothing happens.
+  /// Schedules a tick of the participant, unless an earlier one is scheduled.
   private void alarm(long nanos) {
     long at = serving.nowNanos() + nanos;
     if (tickNanos == Long.MAX_VALUE || at - tickNanos < 0) {
@@ -426,7 +436,7 @@ final class Proposer {
     }
   }
 
-  /// Returns whether to wait for more writes, and arranges for the end of the wait.
+  /// Returns whether to wait for more writes, and schedules a run for the end of the wait.
   private boolean gathers(int queued) {
     if (backlog.bytes() >= config.entryBytesMax()) {
       return false;
@@ -445,7 +455,7 @@ final class Proposer {
     return wait > 0;
   }
 
-  /// @param seen who led when the failure arose
+  /// @param seen the leader state at the time of the failure
   private void refuseAll(@Nullable LeaderState seen, Failure failure) {
     endHost(failure);
     landed.clear();
@@ -459,7 +469,7 @@ final class Proposer {
     PendingWrite write;
     while ((write = next()) != null) {
       if (replica.leader() != seen) {
-        // It may be the first entry of a term that has just begun, and whose kick follows.
+        // This may be the first write of a term that has just begun; a run for it follows.
         deferred.addFirst(write);
         return;
       }
@@ -467,7 +477,7 @@ final class Proposer {
     }
   }
 
-  /// Evaluates one entry's worth of writes and proposes it; returns whether there was any progress.
+  /// Evaluates and proposes one entry in plain mode. Returns whether there was any progress.
   private boolean fill(LeaderState leader) {
     InFlightEntry entry = new InFlightEntry(serving.lease().session(), serving.clock().peek());
     leader.begin(entry);
@@ -489,8 +499,8 @@ final class Proposer {
     }
   }
 
-  /// Evaluates until the entry is full or nothing is left to look at; returns how many writes were
-  /// answered at once.
+  /// Evaluates writes until the entry is full or the queues are exhausted. Returns the number of
+  /// writes that were settled without the entry.
   private int evaluate(LeaderState leader, InFlightEntry entry) {
     writer.begin(leader.term);
     prefetches.keepOnlyOf(leader);
@@ -515,7 +525,7 @@ final class Proposer {
         case DEFERRED -> deferred.add(write);
       }
     }
-    // What was put off just now is older than what was not looked at.
+    // Restore the order: the writes just deferred are older than those that were not examined.
     for (; unseen > 0; unseen--) {
       deferred.add(deferred.remove());
     }
@@ -528,7 +538,7 @@ final class Proposer {
 
   private PlainBatch.Step step(PlainBatch batch, LeaderState leader, PendingWrite write) {
     if (StagedLoads.applyTo(write.command(), replica)) {
-      // Only the participant lets other writes overtake it.
+      // Only the participant lets other writes overtake a load that is being staged.
       loadWaits = true;
       return PlainBatch.Step.DEFERRED;
     }
@@ -561,7 +571,7 @@ final class Proposer {
               Outcome known =
                   error == null ? outcome : new Outcome.Unknown("proposal failed: " + error);
               if (known instanceof Outcome.Unknown) {
-                // Before anybody can take the entry for done.
+                // Before any other thread can see the entry as done.
                 replica.distrust(leader);
               }
               entry.proposedNanos = proposedNanos;
@@ -572,7 +582,7 @@ final class Proposer {
             });
   }
 
-  /// Returns the timestamp to close with this entry: at or below it this leader writes no more.
+  /// Returns the closed timestamp for this entry. This leader writes nothing more at or below it.
   private long closable(LeaderState leader, InFlightEntry entry, long latest) {
     ParticipantHost participant = host;
     long closed;

@@ -4,10 +4,11 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.HistoryHold;
 import java.time.Duration;
 
-/// The requests that shards remember beyond the retry window, because a router still runs a
-/// transaction that old (docs/internals/two-phase-commit.md#long-transactions).
+/// Determines which request outcomes shards retain beyond the retry window, because a router still
+/// runs a transaction that old (docs/internals/two-phase-commit.md#long-transactions).
 final class ProtectedRequests {
-  /// The longest lifetime that a router can be given, and an hour to ask for the outcome.
+  /// The longest transaction lifetime that a router can be given, plus an hour to query the
+  /// outcome.
   private static final long AGE_MILLIS_MAX = Duration.ofHours(25).toMillis();
 
   private ProtectedRequests() {}

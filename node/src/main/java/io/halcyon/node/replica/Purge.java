@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The tokens whose records a split has left in this shard's store, although another shard owns
-/// them.
+/// Tracks the tokens whose records a split has left in this shard's store, although another shard
+/// owns them.
 ///
 /// The set is replicated, and is narrower than "all that the shard does not own": a token move
 /// needs unowned records at its source and at its target. The split entry writes one record for
@@ -46,7 +46,7 @@ public final class Purge {
     return tokens.isEmpty() && compactionsDue.get() > 0;
   }
 
-  /// Frees the space of the purged records. Blocks for long; one thread at a time.
+  /// Frees the space of the purged records. Blocks for a long time; one thread at a time.
   public void compact() {
     int due = compactionsDue.get();
     replica.store().splits().compact();
@@ -75,7 +75,8 @@ public final class Purge {
     return planned.minus(tokens).isEmpty();
   }
 
-  /// Estimates the part of the store that the shard owns. It is too low late in a purge.
+  /// Estimates the fraction of the store that the shard owns. The estimate is too low late in a
+  /// purge.
   double ownedFraction() {
     TokenSet foreign = tokens;
     if (foreign.isEmpty()) {
@@ -85,14 +86,15 @@ public final class Purge {
     return owned / (owned + foreign.fraction());
   }
 
-  /// Has a ruling take tokens out of the set.
+  /// Removes tokens from the set, in the entry of an ownership change.
   void exclude(TokenSet excluded, EntryWriter entry) {
     if (!tokens.isEmpty()) {
       entry.meta(META, encode(replica.shard(), tokens.minus(excluded)));
     }
   }
 
-  /// Has a split entry tell each half what to purge, including what earlier splits have left.
+  /// Writes into a split entry the tokens that each half must purge, including the leftovers of
+  /// earlier splits.
   void split(Ring ring, ShardId child, EntryWriter entry) {
     byte[] ofParent = encode(replica.shard(), tokens.union(ring.tokensOf(child)));
     byte[] ofChild = encode(child, tokens.union(ring.tokensOf(replica.shard())));
@@ -101,7 +103,7 @@ public final class Purge {
         ByteBuffer.allocate(ofParent.length + ofChild.length).put(ofParent).put(ofChild).array());
   }
 
-  /// Notes a metadata record; called by the thread that applies.
+  /// Handles an applied metadata record. Called by the apply thread.
   void applied(byte[] name, byte[] value) {
     if (Arrays.equals(name, META)) {
       compactionsDue.incrementAndGet();
@@ -109,7 +111,7 @@ public final class Purge {
     }
   }
 
-  /// Notes a store that was opened or replaced.
+  /// Reloads the set from a store that was opened or replaced.
   void restored(ShardStore store) {
     byte[] record = store.meta(META);
     tokens = record == null ? TokenSet.EMPTY : decode(record);

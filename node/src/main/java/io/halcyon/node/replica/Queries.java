@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The queries a shard answers: one key, several keys, a range.
+/// The key-value reads that a shard serves: get, multi-get and scan.
 final class Queries {
   private static final int SCAN_LIMIT_MAX = 10_000;
   private static final int SCAN_BYTES_MAX = 4 << 20;
@@ -67,13 +67,14 @@ final class Queries {
       if (request.readAt() == 0 && keys != null) {
         version = store.newest(request.buffer(), keyOffset, keyLength);
         if (version == null && keys.writtenAfter(stripe(), readAt)) {
-          // A deletion above r may have come in between, which must not be shown at r.
+          // A deletion above r may have been applied meanwhile, and must not be visible at r.
           version = store.read(request.key(), readAt);
         }
       } else {
         version = store.read(request.key(), readAt);
       }
-      // A version newer than r was applied meanwhile, so its entry's bound covers it: read there.
+      // If a version newer than r was applied meanwhile, its entry's bound covers it: read at its
+      // timestamp.
       long at = version == null ? readAt : Math.max(readAt, version.timestamp());
       if (version == null || Expiry.expired(version.expiresAtMillis(), at)) {
         long depends = version == null ? lastWrite(keys, stripe(), readAt) : version.timestamp();
@@ -135,7 +136,8 @@ final class Queries {
     return intent != null && intent.preparedAt() <= readAt;
   }
 
-  /// Absence depends on a deletion that left no version: take the stripe's last write.
+  /// Returns the timestamp on which a key's absence depends. A deletion returns no version, so this
+  /// uses the stripe's last write.
   private static long lastWrite(@Nullable PendingKeys keys, int stripe, long readAt) {
     return keys == null ? readAt : Math.min(readAt, keys.lastApplied(stripe));
   }
@@ -220,7 +222,8 @@ final class Queries {
     }
   }
 
-  /// Returns the answer about room, which is of no timestamp; a follower may have less.
+  /// Returns the response with the stored size of some prefixes. The size is not as of any
+  /// timestamp, and only the leader serves it: a follower may have less data.
   static byte[] size(ShardSizeRequest request, Replica replica) {
     if (replica.servingTerm() == 0) {
       throw new HalcyonException(replica.notLeader());
@@ -247,7 +250,7 @@ final class Queries {
     }
   }
 
-  /// Returns why an answer cannot have so many bytes of rows, or null.
+  /// Returns a failure if a response with this many bytes of rows is too large; otherwise null.
   static @Nullable Failure beyondAnswer(long bytes) {
     return bytes > ANSWER_BYTES_MAX
         ? new Failure.Invalid(

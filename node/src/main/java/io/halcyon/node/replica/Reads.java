@@ -25,21 +25,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves reads under C1–C3 without a log write.
+/// Serves reads under C1, C2 and C4, normally without a log write.
 ///
-/// At the leader, in this order: take the timestamp r (which advances the clock, so that later
-/// writes are above it) → see that an applied bound of an entry of this term or an earlier one
-/// covers r, else commit a tiny entry → wait for writes at or below r that are in flight on the
-/// keys → read the store → wait until the floor has passed what is shown → check the lease and its
-/// session → answer.
+/// The leader takes these steps in order:
 ///
-/// At a follower: a closed timestamp that is recent enough, read there, check the lease.
+/// 1. It checks its lease (C4), and takes the timestamp r. That advances the clock, so later writes
+///    are above r.
+/// 2. It checks that an applied bound of this or an earlier term covers r, or else commits a no-op
+///    entry (C1).
+/// 3. It waits for in-flight writes of the keys at or below r.
+/// 4. It reads the store.
+/// 5. It waits until the floor has passed the timestamps that the response exposes (C2).
+/// 6. It responds. A read that began under the liveness lease, below cluster version 12, first
+///    checks that this lease has not lapsed (C3).
 ///
-/// The store is read from memory on the calling thread if possible, else on the read pool.
+/// A follower checks its liveness lease, and reads at a closed timestamp that is recent enough.
+///
+/// The store is read from memory on the calling thread if possible, otherwise on the read pool.
 final class Reads {
   private static final Logger log = LoggerFactory.getLogger(Reads.class);
 
-  /// What to read, once it is known at which timestamp.
+  /// A read that can be executed once its timestamp is chosen.
   interface Query {
     /// Returns whether a write on these keys is pending.
     boolean pending(PendingKeys keys);
@@ -47,26 +53,26 @@ final class Reads {
     /// Reads at `readAt`, or a little later if that is the newest state and nothing forbids it.
     Shown read(ShardStore store, long readAt, @Nullable PendingKeys keys);
 
-    /// Returns why the shard must not serve it, or null.
+    /// Returns why the shard must not serve this read, or null.
     @Nullable Failure refusal(Ownership ownership);
 
-    /// Timestamp wanted; 0 for now.
+    /// Returns the requested timestamp; 0 for now.
     long readAt();
 
     long maxStalenessMillis();
 
-    /// Returns the read as the participant takes it.
+    /// Returns this read as a request to the participant.
     Request.Read asked(long readAt);
 
-    /// Makes the answer's body of what the participant has found.
+    /// Encodes the participant's rows as the response body.
     byte[] answer(Response.Rows rows);
 
-    /// Returns whether an intent at or below `readAt` lies on the keys: then only the leader knows
-    /// what was there.
+    /// Returns whether the keys have an intent at or below `readAt`. Only the leader can then serve
+    /// the read.
     boolean intents(StoredShardState state, long readAt);
   }
 
-  /// An answer and the greatest timestamp that it depends on.
+  /// A response and the greatest timestamp that it depends on.
   record Shown(byte[] body, long timestamp) {}
 
   private final Replica replica;
@@ -76,7 +82,7 @@ final class Reads {
   private final Exports exports;
   private final Fragments fragments;
 
-  /// @param queuedMax most reads that wait for the disk
+  /// @param queuedMax the maximum number of reads that wait for the disk
   Reads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
     this.replica = replica;
     this.serving = serving;
@@ -149,7 +155,7 @@ final class Reads {
     };
   }
 
-  /// One read from its arrival to its answer; each step runs once, on one thread at a time.
+  /// One read from its arrival to its response. Each step runs once, on one thread at a time.
   private final class Attempt implements Runnable {
     private final Query query;
     private final Reply reply;
@@ -219,7 +225,7 @@ final class Reads {
     }
 
     private Shown readClosed(ShardStore store) {
-      // Intents first: one that is resolved in between has left its version.
+      // Check intents first: an intent that is resolved in between has left its version.
       if (replica.mayHoldIntents() && query.intents(replica.shardState(), readAt)) {
         throw new HalcyonException(replica.notLeader());
       }
@@ -273,7 +279,7 @@ final class Reads {
 
     private void begin(LeaderState leader) {
       if (query.maxStalenessMillis() > 0) {
-        // So that followers can serve the next ones.
+        // Close timestamps promptly, so that followers can serve the next such reads.
         leader.closing.want(serving.nowNanos());
       }
       long wanted = query.readAt();
@@ -294,13 +300,13 @@ final class Reads {
       }
     }
 
-    /// Returns whether the participant must read. Intents may be there before it has begun: at the
-    /// start of a term, and after a change of what the shard owns.
+    /// Returns whether the participant must serve the read. Intents can exist before the
+    /// participant has started: at the start of a term, and after an ownership change.
     private boolean forParticipant(LeaderState leader) {
       return replica.mayHoldIntents() || leader.participating();
     }
 
-    /// Has the participant read, in parts if the answer is large.
+    /// Reads through the participant, in several requests if the result is large.
     private void askParticipant(Request.Read read, List<Row> before) {
       replica.ask(
           new HostedCall.Read(
@@ -385,7 +391,7 @@ final class Reads {
               });
     }
 
-    /// Continues on the pool; what ran so far was a thread of the log.
+    /// Continues on the pool, because the current thread belongs to the log.
     private void later(LeaderState leader, Consumer<LeaderState> step) {
       evaluation
           .pool()
@@ -394,7 +400,7 @@ final class Reads {
               if (replica.leader() == leader) {
                 step.accept(leader);
               } else {
-                // A read begun in another term starts anew (rule C1).
+                // A read that began in another term must be retried (rule C1).
                 reply.fail(replica.notLeader());
               }
             } catch (HalcyonException e) {
@@ -415,7 +421,7 @@ final class Reads {
       }
 
       if (forParticipant(leader)) {
-        // Perhaps it has shown what the participant did, of which the keys in flight know nothing.
+        // The read may have seen the participant's writes, which the pending keys do not track.
         askParticipant(query.asked(readAt), List.of());
         return;
       }
@@ -441,7 +447,7 @@ final class Reads {
     private void failed(HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
         replica.storeFailed(e.failure());
-        // Another replica has the data undamaged.
+        // Redirect the caller to a replica whose data is undamaged.
         reply.fail(new Failure.NotLeader(replica.shard(), null));
       } else {
         reply.fail(e.failure());

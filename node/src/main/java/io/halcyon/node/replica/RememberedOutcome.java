@@ -11,12 +11,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// What a request id led to, as it is replicated and kept for the retry window (T3).
+/// The outcome of a request, as it is replicated and stored under its id for the retry window (T3).
 ///
-/// Layout: `commit timestamp (8) | answer`, where an answer is `refused (1) | body`, and the body
-/// of a refusal is a `FailureDetail`. What was evaluated by the participant has the layout of its
-/// records ({@link io.halcyon.raftstorage.transaction}) with the same answer in it. Either way the
-/// answer is stored with its binding, if it has one ({@link BoundAnswer}).
+/// Layout: `commit timestamp (8) | response`. A response is `failed (1) | body`, and the body of a
+/// failure is a `FailureDetail`. An outcome that the participant evaluated has the layout of the
+/// participant's records ({@link io.halcyon.raftstorage.transaction}), with the same response in
+/// it. In both cases the response is stored with the request's fingerprint, if it has one ({@link
+/// BoundAnswer}).
 record RememberedOutcome(long timestamp, Evaluator.Result result) {
   private static final int REFUSED = 1;
 
@@ -25,7 +26,7 @@ record RememberedOutcome(long timestamp, Evaluator.Result result) {
     return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(timestamp).put(answer).array();
   }
 
-  /// Returns the part without the timestamp.
+  /// Returns the encoded response, without the timestamp.
   byte[] answer() {
     Failure failure = result.failure();
     byte[] body = failure == null ? result.body() : Failures.detail(failure).toByteArray();
@@ -35,9 +36,9 @@ record RememberedOutcome(long timestamp, Evaluator.Result result) {
         .array();
   }
 
-  /// Takes an answer apart.
+  /// Decodes a response.
   ///
-  /// @throws InvariantViolation if it is not that of a single operation
+  /// @throws InvariantViolation if it is not the response of a single operation
   static Evaluator.Result result(byte[] answer) {
     if (answer.length == 0 || answer[0] < 0 || answer[0] > REFUSED) {
       throw new InvariantViolation("remembered answer of " + answer.length + " bytes");

@@ -32,36 +32,38 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One replica of one shard. As leader it evaluates writes, proposes them, and answers reads and
-/// writes under C1–C3; as follower it applies, and serves reads at closed timestamps.
+/// One replica of one shard. As the leader it evaluates and proposes writes, and serves reads and
+/// writes under the log bound (C1), the floor (C2) and the timestamp lease (C4). As a follower it
+/// applies entries, and serves reads at closed timestamps.
 ///
-/// Thread-safe. No call blocks, except those that read ranges, which the caller runs on a pool.
+/// Thread-safe. Only range reads block, and the caller runs those on a pool.
 public final class Replica {
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
-  /// What a replica tells and asks its node. Called on any thread; must not block.
+  /// A replica's callbacks to its node. Called on any thread; must not block.
   public interface Listener {
-    /// This replica leads now and serves.
+    /// Called when this replica has become the leader and serves.
     void leading(ShardId shard, long term);
 
     void notLeading(ShardId shard);
 
-    /// Another replica is known to lead now.
+    /// Called when the shard's leader becomes known. That may be this replica.
     default void ledBy(ShardId shard, NodeId leader) {}
 
-    /// Returns the cluster's state as the node knows it.
+    /// Returns the cluster state as the node knows it.
     default ClusterState cluster() {
       return ClusterState.getDefaultInstance();
     }
 
-    /// The store was opened, replaced or split, and holds the ownership of `epoch`. No entry is
-    /// applied during this call, which may block. If it throws, the replica stops.
+    /// Called when the store was opened, replaced or split, and holds the ownership of `epoch`. No
+    /// entry is applied during this call, which may block. If it throws, the replica stops.
     default void storeReached(ShardId shard, ShardStore store, long epoch) {}
 
-    /// The replica stopped for good.
+    /// Called when this replica object has stopped permanently.
     void failed(ShardId shard, Failure failure);
 
-    /// An entry was applied (on any replica). The reader is valid during the call only.
+    /// Called after an entry is applied, on leaders and followers. The reader is valid only during
+    /// the call.
     void applied(ShardId shard, EntryReader entry);
   }
 
@@ -114,13 +116,13 @@ public final class Replica {
     this.outcomes = new EntryOutcomes(this, serving);
   }
 
-  /// Connects the replica with its log: `open` is given the listener that the log is to call.
+  /// Connects the replica to its log. `open` receives the listener that the log must call.
   public void start(java.util.function.Function<LogListener, ReplicatedLog> open) {
     replicatedLog = open.apply(new ReplicaEvents(this, serving, listener, started));
     started.complete(null);
   }
 
-  /// Queues a write; nothing happens before {@link #flush}.
+  /// Queues a write. The caller must call {@link #flush} to start its evaluation.
   ///
   /// @param request a PUT, DELETE, WRITE_CALL or BOUND_WRITE
   public void write(OpRequest request, Reply reply) {
@@ -140,8 +142,8 @@ public final class Replica {
             deadline(request.deadlineMillis())));
   }
 
-  /// Queues a request of a transaction's coordinator, as a TXN_CALL; nothing happens before {@link
-  /// #flush}.
+  /// Queues a TXN_CALL from a transaction's coordinator. The caller must call {@link #flush} to
+  /// start its evaluation.
   public void transact(OpRequest request, Reply reply) {
     try {
       if (request.bodyLength() > Command.CALL_BYTES_MAX) {
@@ -170,7 +172,7 @@ public final class Replica {
     }
   }
 
-  /// Answers a FOLLOWER_READ; {@link #flush} follows.
+  /// Serves a FOLLOWER_READ. The caller must call {@link #flush} afterwards.
   public void followerRead(OpRequest request, Reply reply) {
     followerReads.serve(request, reply);
   }
@@ -184,19 +186,19 @@ public final class Replica {
     }
   }
 
-  /// Starts the evaluation of what was queued; called at the end of each network turn, by a thread
-  /// that holds no lock.
+  /// Starts evaluating the queued requests. Called at the end of each frame, by a thread that holds
+  /// no lock.
   public void flush() {
     proposer.kickHere();
   }
 
-  /// Answers a GET or READ_CALL. Ranges block on the store: call it on a pool for READ_CALL.
+  /// Serves a GET or READ_CALL. Range reads block on the store, so a READ_CALL must run on a pool.
   public void read(OpRequest request, Reply reply) {
     proposer.read();
     reads.read(request, reply, deadline(request.deadlineMillis()));
   }
 
-  /// Queues a write; `kick` or {@link #flush} follows.
+  /// Queues a write. The caller then calls {@link Proposer#kick} or {@link #flush}.
   void submit(PendingWrite write) {
     if (problem != null) {
       write.fail(notLeader());
@@ -207,7 +209,7 @@ public final class Replica {
     }
   }
 
-  /// Returns what the shard owns and takes in, for movements of tokens.
+  /// Returns the shard's side of token moves and splits.
   public Tenancy tenancy() {
     return tenancy;
   }
@@ -217,7 +219,7 @@ public final class Replica {
     return hashes;
   }
 
-  /// Returns what the node itself writes to the shard.
+  /// Returns the writer for the node's internal writes to the shard.
   public OwnWrites own() {
     return own;
   }
@@ -226,17 +228,17 @@ public final class Replica {
     return serving.nowNanos() + Math.max(0, millis) * 1_000_000L;
   }
 
-  /// Takes in the completion of proposals, in log order.
+  /// Processes the completed entries, in log order.
   void completed(LeaderState state) {
     outcomes.completed(state);
   }
 
-  /// Answers once the floor has passed and if the lease held all the while (C2, C3).
+  /// See {@link EntryOutcomes#answerWhenPassed}.
   void answerWhenPassed(long timestamp, long session, List<PendingWrite> writes) {
     outcomes.answerWhenPassed(timestamp, session, writes);
   }
 
-  /// Gives up a term whose log has become uncertain; the next term starts clean.
+  /// Stops serving in a term whose log has become uncertain. The next term starts clean.
   void distrust(LeaderState state) {
     if (leader != state) {
       return;
@@ -247,11 +249,11 @@ public final class Replica {
     proposer.kick();
   }
 
-  /// Lets somebody else lead; without success the node's duties try again.
+  /// Transfers leadership to another replica. After a failure, the node's periodic tasks retry.
   private void handOver() {
     ReplicatedLog current = replicatedLog;
     if (current != null) {
-      // The one who answered last is surely not the one who is dead.
+      // The most advanced follower responded last, so it is unlikely to be the dead one.
       current.status().membership().followers().stream()
           .max(Comparator.comparingLong(LogStatus.FollowerProgress::matchIndex))
           .ifPresent(follower -> {
@@ -302,7 +304,7 @@ public final class Replica {
     return heat;
   }
 
-  /// Returns how much this replica was asked for of late, and for which virtual nodes and keys.
+  /// Returns this replica's recent request rate, in total and by virtual node and hot key.
   public ReplicaLoad load(Ring ring) {
     return heat.load(ring);
   }
@@ -322,7 +324,7 @@ public final class Replica {
     return log().behind();
   }
 
-  /// Returns a moment after which no entry of another leader has arrived; empty if not known.
+  /// Returns a time after which no entry of another leader has arrived; empty if unknown.
   public OptionalLong lastArrivalNanos() {
     return log().lastArrivalNanos();
   }
@@ -332,9 +334,9 @@ public final class Replica {
     return proposer.handovers().transfer(target);
   }
 
-  /// Stops serving as leader for good, and leaves the locks to whichever replica leads next.
+  /// Stops serving as the leader permanently, and saves the locks for the next leader.
   ///
-  /// @return completes when closing the replica loses no lock that can be saved
+  /// @return a future that completes when closing the replica loses no lock that can be saved
   public CompletableFuture<Void> retire() {
     Handovers handovers = proposer.handovers();
     return handovers.enabled() ? handovers.suspend() : CompletableFuture.completedFuture(null);
@@ -344,7 +346,7 @@ public final class Replica {
     return listener.cluster();
   }
 
-  /// Returns the creation time from which requests must be remembered, however old they are.
+  /// Returns the creation time from which request outcomes must be retained, however old they are.
   public long protectedRequestsFrom() {
     return ProtectedRequests.from(
         cluster(), serving.lease().validForFollower(), serving.clock().physical().millis());
@@ -355,7 +357,7 @@ public final class Replica {
     return log().resign(heir);
   }
 
-  /// Changes who takes part in the shard's group; see `ReplicatedLog.changeMembers`.
+  /// Changes the membership of the shard's Raft group; see `ReplicatedLog.changeMembers`.
   public CompletableFuture<Void> changeMembers(List<NodeId> members, List<NodeId> learners) {
     return log().changeMembers(members, learners);
   }
@@ -364,8 +366,8 @@ public final class Replica {
     return leader;
   }
 
-  /// Returns whether Raft has this replica lead, but it does not, because the outcome of an entry
-  /// is uncertain, its term could not be opened, or it has stopped itself.
+  /// Returns whether this replica is the Raft leader but does not serve: an entry's outcome is
+  /// uncertain, the term could not be started, or the replica has stopped itself.
   public boolean distrusted() {
     return leader == null && log().ready();
   }
@@ -385,13 +387,13 @@ public final class Replica {
     leader = state;
   }
 
-  /// Says that the ownership and the presence of intents are those of a store now.
+  /// Records that the ownership and the presence of intents have been loaded from `store`.
   void restored(ShardStore store) {
     restored = store;
   }
 
-  /// Returns the applied closed timestamp; 0 while a snapshot has replaced the store, but not yet
-  /// what this replica knows about it.
+  /// Returns the applied closed timestamp. Returns 0 after a snapshot has replaced the store, until
+  /// this replica has reloaded its state from it.
   long closedTs() {
     ShardStore store = store();
     return store == restored ? store.closedTs() : 0;
@@ -401,8 +403,7 @@ public final class Replica {
     ownership = owned;
   }
 
-  /// Returns why a range must not be read by somebody who takes the shard's part of the ring to
-  /// have changed last with an epoch, or null if it may.
+  /// Returns why a range must not be read, or null; see {@link Ownership#checkRange}.
   public @Nullable Failure rangeRefusal(long epoch) {
     return ownership.checkRange(epoch);
   }
@@ -424,7 +425,7 @@ public final class Replica {
     return intents.possible();
   }
 
-  /// Returns what the store holds, as transactions see it.
+  /// Returns the store as transactions see it.
   StoredShardState shardState() {
     return new StoredShardState(store(), StoredKey::token, ownership::owns);
   }
@@ -458,7 +459,7 @@ public final class Replica {
     return problem;
   }
 
-  /// Returns whether transactions take part in the shard at the moment (ADR-0012).
+  /// Returns whether the participant currently evaluates; false in plain mode (ADR-0012).
   public boolean hostsTransactions() {
     return proposer.host() != null;
   }
@@ -475,7 +476,7 @@ public final class Replica {
     return host == null ? List.of() : host.intents().holders();
   }
 
-  /// Returns where the intents are; null unless transactions take part in this leader's term.
+  /// Returns the index of intents; null unless the participant runs in this leader's term.
   @Nullable IntentIndex intentIndex() {
     ParticipantHost host = proposer.host();
     return host != null && host.serves(leader) ? host.intents() : null;
@@ -489,39 +490,39 @@ public final class Replica {
     return proposer.queued();
   }
 
-  /// Returns the epoch of the ring that the shard's own record knows; 0 when it owns nothing yet.
+  /// Returns the ring epoch of the shard's ownership record; 0 if it owns nothing yet.
   public long ownedEpoch() {
     return ownership().epoch().value();
   }
 
-  /// Returns a timestamp at or below which everything is applied and may be shown, and no leader
-  /// will write any more, for watches; negative when this replica does not lead, 0 when it is about
-  /// to find out.
+  /// Returns the resolved timestamp: everything at or below it is applied and visible, and no
+  /// leader will write there any more. Negative if this replica is not the leader; 0 if the
+  /// timestamp is not known yet.
   public long resolved() {
     return resolved(List.of(new Span(new Key(new byte[0]), null)));
   }
 
-  /// The same for some spans, which a bulk transaction elsewhere does not hold back. It may be less
-  /// than an earlier answer, which stays true.
+  /// Returns the resolved timestamp of some spans, which a bulk transaction on other keys does not
+  /// hold back. It may be lower than an earlier result, which stays valid.
   public long resolved(List<Span> spans) {
     LeaderState state = leader;
     if (state == null) {
       return -1;
     }
     state.closing.want(serving.nowNanos());
-    // A successor writes above the bound that this term has in the log, and only there (C1).
+    // A successor is only guaranteed to write above the bound that this term has in the log (C1).
     long covered = bound.covered(state.term);
-    // A write that gets its timestamp after this is above it.
+    // A write that takes its timestamp after this reading is above it.
     long latest = serving.clock().peek();
     ParticipantHost host = proposer.host();
     if (host == null && mayHoldIntents() && !isSystem()) {
-      // Who knows the intents is about to begin.
+      // The participant, which indexes the intents, is about to start.
       proposer.kick();
       return 0;
     }
     long applied = host == null ? state.allAppliedUpTo(latest) : host.complete(spans);
     if (host != null && latest - applied > ParticipantHost.CLOSING_LAG_MAX) {
-      // Its turn moves it on; who asks does so again and again.
+      // A run advances the closed timestamp, and callers poll repeatedly.
       proposer.kick();
     }
     long shown = Math.min(applied, serving.floor().floor());
@@ -531,8 +532,8 @@ public final class Replica {
     return leader == state ? Math.min(shown, covered) : -1;
   }
 
-  /// Returns a timestamp at or below which no transaction will write any more, as far as that is
-  /// the participant's to say.
+  /// Returns a timestamp at or below which no transaction will write any more, as far as the
+  /// participant knows.
   public long completeUpTo(List<Span> spans) {
     ParticipantHost host = proposer.host();
     if (host == null) {
@@ -560,7 +561,7 @@ public final class Replica {
     }
   }
 
-  /// Lets `task` see the reader of each effect of an entry; for listeners.
+  /// Calls `task` with the reader positioned at each effect of an entry; for listeners.
   public static void forEachEffect(EntryReader entry, Consumer<EntryReader> task) {
     entry.rewind();
     while (entry.next()) {

@@ -62,7 +62,7 @@ public record ReplicaConfig(
     }
   }
 
-  /// Makes settings with the default of `protectionMax`.
+  /// Creates settings with the default of `protectionMax`.
   public ReplicaConfig(
       int entriesInFlightMax,
       Duration gatheringMax,

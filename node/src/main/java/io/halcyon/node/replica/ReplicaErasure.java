@@ -26,7 +26,8 @@ public final class ReplicaErasure {
   /// later.
   private static final byte[] SWEPT = "swept".getBytes(StandardCharsets.UTF_8);
 
-  /// The generation of the last erasure. The log has all of its removals before it.
+  /// The generation of the last erasure. All removals of that erasure precede this record in the
+  /// log.
   private static final byte[] GENERATION = "erasure".getBytes(StandardCharsets.UTF_8);
 
   private static final int COMMIT_SECONDS_MAX = 15;
@@ -43,24 +44,25 @@ public final class ReplicaErasure {
     this.replica = replica;
   }
 
-  /// Notes a metadata record; called by the thread that applies.
+  /// Handles an applied metadata record. Called by the apply thread.
   static void applied(byte[] name, ShardStore store) {
     if (Arrays.equals(name, SWEPT)) {
       store.erasable().deleteOldBuckets();
     }
   }
 
-  /// Notes a store that was opened: it may have been flushed just before {@link #applied}.
+  /// Repeats the deletion for a store that was opened: it may have been flushed just before {@link
+  /// #applied}.
   static void restored(ShardStore store) {
     if (store.meta(SWEPT) != null) {
       store.erasable().deleteOldBuckets();
     }
   }
 
-  /// Does one page of a step, at the leader.
+  /// Executes one page of a step, at the leader.
   ///
   /// @param retryWindowStart older outcomes may have been dropped by some replicas only, so the
-  ///   deduplication horizon is raised that far too
+  ///     deduplication horizon is raised that far too
   public EraseRecordsResponse step(EraseRecordsRequest request, long retryWindowStart) {
     // Proves that the store has everything that was committed before the call.
     commit(replica.own().confirm());
@@ -99,7 +101,8 @@ public final class ReplicaErasure {
         .build();
   }
 
-  /// In an entry of its own, so that no intent of an older request can follow it.
+  /// Raises the deduplication horizon in a separate entry, so that no intent of an older request
+  /// can follow it.
   private void refuseRequestsBefore(long millis) {
     commit(
         replica
@@ -120,8 +123,8 @@ public final class ReplicaErasure {
     if (next.length == 0) {
       removals.meta(SWEPT, new byte[] {1});
     }
-    // Reads are refused before anything goes. What this replica has collected is missing from the
-    // page, so the others must collect as far.
+    // Old reads are rejected before anything is removed. The page lacks the versions that this
+    // replica has already collected, so the other replicas must collect as far.
     EntryWriter refusal = new EntryWriter().begin(0);
     Tenancy.refuseReadsBelow(Math.max(horizon, store.gcHorizon()), refusal);
     replicate(refusal);

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a replica's log tells it: entries as they are applied, and leadership as it comes and goes.
+/// Handles the events of a replica's log: applied entries and leadership changes.
 ///
-/// Called by the log's threads: `applied` and `restored` in log order, the leadership calls one at
-/// a time.
+/// Called by the log's threads: `applied` and `restored` in log order, the leadership methods one
+/// at a time.
 final class ReplicaEvents implements LogListener {
   private static final Logger log = LoggerFactory.getLogger(ReplicaEvents.class);
 
@@ -26,7 +26,7 @@ final class ReplicaEvents implements LogListener {
   private final Serving serving;
   private final Replica.Listener listener;
   private final CompletableFuture<Void> started;
-  // The log hands it over before any entry.
+  // Set by the log before any entry is applied.
   private volatile @Nullable ShardStore store;
   private volatile long appliedTo;
 
@@ -62,7 +62,8 @@ final class ReplicaEvents implements LogListener {
     listener.applied(replica.shard(), entry);
   }
 
-  /// With tokens come versions and intents that nobody has seen here being written.
+  /// Installs a new ownership. New tokens bring versions and intents whose writes this replica has
+  /// not tracked.
   private void owns(Ownership owned) {
     LeaderState leader = replica.leader();
     if (leader != null) {
@@ -105,14 +106,14 @@ final class ReplicaEvents implements LogListener {
   @Override
   public void leaderReady(long term) {
     replica.bound().elected(term);
-    // What was applied before this term may have been shown to nobody: at most this timestamp.
+    // Writes from before this term may not have been exposed yet. This timestamp bounds them.
     LeaderState state = new LeaderState(term, Objects.requireNonNull(store).maxTimestamp());
     replica.led(state);
     log.atInfo()
         .addKeyValue("shard", replica.shard())
         .addKeyValue("term", term)
         .log("leader elected");
-    // A group of one may elect before the log has been handed over.
+    // A single-replica group may elect its leader before the replica has received its log.
     var _ = started.thenRun(() -> open(state));
   }
 

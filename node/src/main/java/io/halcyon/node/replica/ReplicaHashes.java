@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A replica's part in the comparison of its shard's replicas: a snapshot at the log index that the
-/// leader asks for, its hash, and the last result.
+/// A replica's part in a consistency check of its shard: the snapshot at the log index that the
+/// leader requests, its hash, and the last result.
 ///
-/// Request and result are free-form records of the shard, which every release can apply. The apply
-/// thread only takes the snapshot. Hashing is done by the calls of {@link #advance}, so an entry
-/// that is replayed, or whose leader is gone, costs no reading.
+/// Request and result are free-form metadata records, which every release can apply. The apply
+/// thread only takes the snapshot. Hashing happens in calls of {@link #advance}, so an entry that
+/// is replayed, or whose leader is gone, causes no reads.
 ///
 /// Thread-safe.
 public final class ReplicaHashes {
@@ -29,7 +29,7 @@ public final class ReplicaHashes {
   private static final int STEP_BYTES = 512 << 10;
   private static final long CALL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// A snapshot that no call has used for so long is released.
+  /// A snapshot that no call has used for this long is released.
   private static final long IDLE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   private static final class Job {
@@ -37,7 +37,7 @@ public final class ReplicaHashes {
     private final StoreHasher hasher;
     private volatile long usedAtNanos;
 
-    /// When the pace allows the next step.
+    /// The time at which the rate limit allows the next step.
     private volatile long dueNanos;
 
     Job(long index, StoreHasher hasher, long nowNanos) {
@@ -60,14 +60,15 @@ public final class ReplicaHashes {
     this.retryWindow = retryWindow;
   }
 
-  /// Takes note of a record of the shard, on the apply thread, before the next entry is applied.
+  /// Handles an applied metadata record. Called by the apply thread, before the next entry is
+  /// applied.
   void applied(long index, byte[] name, byte[] value, ShardStore store) {
     if (Arrays.equals(name, REQUEST)) {
       StoreHasher hasher =
           store.hasher(() -> serving.clock().physical().millis() - retryWindow.toMillis());
       Job replaced = latest.getAndSet(new Job(index, hasher, serving.nowNanos()));
       if (replaced != null) {
-        // Closing waits for a step that is under way.
+        // Closing waits for a step in progress.
         Thread.startVirtualThread(replaced.hasher::close);
       }
     } else if (Arrays.equals(name, DIVERGENCE)) {
@@ -75,15 +76,15 @@ public final class ReplicaHashes {
     }
   }
 
-  /// The store that was there before has released its snapshots.
+  /// Reloads the state from a new store. The previous store has released its snapshots.
   void restored(ShardStore store) {
     latest.set(null);
     byte[] stored = store.meta(DIVERGENCE);
     divergence = stored == null ? "" : new String(stored, StandardCharsets.UTF_8);
   }
 
-  /// Has every replica take a snapshot at the same log index, and returns that. For the leader;
-  /// blocks.
+  /// Makes every replica take a snapshot at the same log index, and returns that index. For the
+  /// leader; blocks.
   ///
   /// @throws HalcyonException with `NotLeader` if the entry was not committed
   public long request() {
@@ -123,7 +124,7 @@ public final class ReplicaHashes {
   ///
   /// @throws HalcyonException if the store cannot be read
   public HashReplicaResponse advance(long index, long bytesPerSecond) {
-    // In this order: an entry counts as applied only after its snapshot has been taken.
+    // Read in this order: an entry counts as applied only after its snapshot has been taken.
     boolean applied = replica.status().appliedIndex() >= index;
     Job job = latest.get();
     if (job == null || job.index != index) {
@@ -145,7 +146,7 @@ public final class ReplicaHashes {
         .orElse(state(HashReplicaResponse.State.HASHING));
   }
 
-  /// Releases a snapshot that the leader has stopped asking about.
+  /// Releases a snapshot that the leader has stopped polling.
   public void releaseIdle() {
     Job job = latest.get();
     if (job != null

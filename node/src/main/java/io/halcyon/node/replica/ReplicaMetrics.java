@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What one replica counts. Thread-safe.
+/// The metrics of one replica. Thread-safe.
 public final class ReplicaMetrics {
   private final MeterRegistry registry;
   private final Tags tags;
@@ -40,7 +40,7 @@ public final class ReplicaMetrics {
   private final Counter repairs;
   private final Map<CompareReplicasResponse.Result, Counter> comparisons =
       new EnumMap<>(CompareReplicasResponse.Result.class);
-  // The replica that is open, or was last; a repair replaces it.
+  // The most recently opened replica; a repair replaces it.
   private final AtomicReference<@Nullable Replica> current = new AtomicReference<>();
 
   // Also true of a replica that could not be opened.
@@ -109,7 +109,7 @@ public final class ReplicaMetrics {
             "Reads delayed until the timestamp floor passed them (C2)");
   }
 
-  /// Returns metrics that nobody reads, for a replica on its own.
+  /// Returns metrics that are not exported, for a standalone replica.
   public static ReplicaMetrics unread(ShardId shard) {
     return new ReplicaMetrics(new SimpleMeterRegistry(), shard);
   }
@@ -147,42 +147,42 @@ public final class ReplicaMetrics {
     floorWaits.increment();
   }
 
-  /// The log was forced to disk.
+  /// Records an fsync of the log.
   void synced(long nanos) {
     logSync.record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// Returns how often the log was forced to disk, and how long that took.
+  /// Returns the timer of the log's fsyncs.
   public Timer logSyncs() {
     return logSync;
   }
 
-  /// Stored data of the replica was found damaged.
+  /// Records that the replica's stored data was found damaged.
   public void corrupted() {
     corruptions.increment();
   }
 
-  /// The replica has stopped itself, or could not be opened.
+  /// Records that the replica has stopped itself, or could not be opened.
   public void stopped() {
     stopped.set(true);
   }
 
-  /// The replica has moved to another node.
+  /// Records that the replica has moved to another node.
   public void dropped() {
     stopped.set(false);
   }
 
-  /// This replica has led a comparison of the shard's replicas.
+  /// Records a comparison of the shard's replicas that this replica has led.
   public void compared(CompareReplicasResponse.Result result) {
     Objects.requireNonNull(comparisons.get(result)).increment();
   }
 
-  /// The replica was replaced from the others.
+  /// Records that the replica was rebuilt from the others.
   public void repaired() {
     repairs.increment();
   }
 
-  /// Has the gauges read from `replica` when metrics are scraped, instead of from the one before.
+  /// Points the gauges at `replica`, in place of its predecessor.
   public void watch(Replica replica) {
     stopped.set(false);
     if (replica.problem() != null) {

@@ -3,9 +3,9 @@ package io.halcyon.node.replica;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.LongSupplier;
 
-/// Adds the replication of a log entry, and the leader's fsyncs meanwhile, to the traces of the
-/// requests that waited for it. Many requests share an entry, so this is done afterwards.
-/// Thread-safe.
+/// Adds the replication of a log entry, and the leader's fsyncs during it, to the traces of the
+/// requests that waited for the entry. Many requests share an entry, so the spans are added
+/// afterwards. Thread-safe.
 final class ReplicationSpans {
   /// More than the entries that are ever in flight.
   private static final int SYNCS_KEPT = 8;
@@ -19,14 +19,14 @@ final class ReplicationSpans {
     this.nowNanos = nowNanos;
   }
 
-  /// An fsync of the log has just ended.
+  /// Records an fsync of the log that has just finished.
   synchronized void synced(long nanos) {
     startedNanos[next] = nowNanos.getAsLong() - nanos;
     tookNanos[next] = nanos;
     next = (next + 1) % SYNCS_KEPT;
   }
 
-  /// @param entry whose outcome is known
+  /// @param entry an entry whose outcome is known
   void record(TraceSpan request, InFlightEntry entry) {
     if (request.sampled()) {
       recordSyncs(

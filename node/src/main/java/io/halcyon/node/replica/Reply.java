@@ -3,15 +3,16 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.trace.TraceSpan;
 
-/// Receives the answer of an operation, exactly once, on any thread.
+/// Receives the response of an operation, exactly once, on any thread.
 public interface Reply {
   void ok(byte[] body);
 
   void fail(Failure failure);
 
-  /// Takes room for the answer of a read, of so many bytes in all, before that is kept or given.
+  /// Reserves memory for a read's response, before that is buffered or sent. `bytes` is the total
+  /// size.
   ///
-  /// @return false if there is none: that was the answer
+  /// @return false if no memory is available; the operation has then been failed
   default boolean reserve(long bytes) {
     return true;
   }

@@ -31,8 +31,8 @@ public final class Rings {
     return record.build();
   }
 
-  /// Returns a ring that gives some shards the same vnodes, with each run of other shards' vnodes
-  /// merged into its first. Its size does not depend on the number of shards.
+  /// Returns a ring in which the given shards keep their vnodes, and each run of other shards'
+  /// vnodes is merged into its first. Its size does not depend on the number of shards.
   public static RingRecord ownedPart(RingRecord ring, Set<Integer> shards) {
     RingRecord.Builder part = ring.toBuilder().clearTokens().clearShards();
     for (int i = 0; i < ring.getTokensCount(); i++) {
@@ -43,9 +43,9 @@ public final class Rings {
     return part.build();
   }
 
-  /// Returns the tokens of a request, by the first and last of each range.
+  /// Returns the token set of a request, from the first and last token of each range.
   ///
-  /// @throws HalcyonException if they are malformed
+  /// @throws HalcyonException if the ranges are malformed
   public static TokenSet tokens(List<Long> firsts, List<Long> lasts) {
     try {
       return TokenSet.of(

@@ -5,7 +5,8 @@ import io.halcyon.txn.participant.Patcher;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
 
-/// Patches are those of SQL's rows. Stateless.
+/// Applies pushed-down SQL updates ({@link RowPatch}) to stored rows for the participant.
+/// Stateless.
 final class RowPatcher implements Patcher {
   static {
     Thread.ofPlatform().name("load-sql-functions").daemon().start(RowPatch::loadFunctions);

@@ -4,11 +4,11 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import org.jspecify.annotations.Nullable;
 
-/// A decision of a shard's leader about the shard itself, taken when everything that was evaluated
-/// before is applied.
+/// A change to a shard's ownership or related metadata. The leader evaluates it once all earlier
+/// entries are applied.
 interface Ruling {
-  /// Writes what is decided into an entry of its own.
+  /// Writes the change into a dedicated entry.
   ///
-  /// @return why it is refused; then nothing is proposed
+  /// @return why the change is rejected, or null; a rejected change is not proposed
   @Nullable Failure write(Tenancy tenancy, EntryWriter entry);
 }

@@ -6,10 +6,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of what a shard owns or takes in, each evaluated alone: what was evaluated by the old
-/// rules is applied before, and nothing else is evaluated until the new ones are.
+/// Queues a shard's ownership changes, and evaluates each in isolation. Everything that was
+/// evaluated under the old ownership is applied first, and nothing else is evaluated until the
+/// change is applied.
 ///
-/// Owned by the proposer's turn, but for {@link #add}.
+/// Owned by the shard's executor, except for {@link #add}.
 final class Rulings {
   private final Replica replica;
   private final Serving serving;
@@ -23,14 +24,15 @@ final class Rulings {
     this.admittance = admittance;
   }
 
-  /// Queues a change; the proposer is kicked after it. Any thread.
+  /// Queues a change. The caller then schedules a run. Callable from any thread.
   void add(PendingWrite write) {
     asked.add(write);
   }
 
-  /// Carries on with what is asked.
+  /// Proposes the next queued change, if no entry is in flight.
   ///
-  /// @return whether everything else has to wait; the end of an entry in flight calls again
+  /// @return whether all other evaluation must wait; the completion of an entry in flight triggers
+  ///     the next call
   boolean comeFirst(
       LeaderState leader, EntryWriter writer, BiConsumer<LeaderState, InFlightEntry> propose) {
     InFlightEntry before = proposed;

@@ -4,12 +4,13 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 
-/// What every replica of a node shares when it answers: the clock, the floor, the liveness lease,
-/// and the room for locks.
+/// The state that all replicas of a node share for serving requests: the clock, the floor, the
+/// serving lease, and the memory limit for locks.
 ///
-/// @param lease says whether this node may answer now
+/// @param lease decides whether this node may serve now
 public record Serving(HlcClock clock, FloorKeeper floor, Lease lease, HeldKeys held) {
-  /// The node's right to serve (rule C3). Thread-safe.
+  /// The node's right to serve. A leader needs the timestamp lease (C4) or, below cluster version
+  /// 12, the liveness lease (C3). A follower needs the liveness lease. Thread-safe.
   public interface Lease {
     /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
     boolean valid();
@@ -25,10 +26,11 @@ public record Serving(HlcClock clock, FloorKeeper floor, Lease lease, HeldKeys h
       return new Failure.Unavailable("the node holds no liveness lease at the moment");
     }
 
-    /// Returns the session, which an operation notes at its start for {@link #holds}.
+    /// Returns the lease session, which an operation records at its start for {@link #holds}.
     long session();
 
-    /// Returns whether an operation that began in `session` may be answered.
+    /// Returns whether an operation that began in `session` may respond. Only an operation that
+    /// began under the liveness lease can fail this check.
     default boolean holds(long session) {
       return valid() && session() == session;
     }

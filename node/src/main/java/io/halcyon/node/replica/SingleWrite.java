@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A single operation as the participant takes it: as one `Apply`, which waits for locks and
-/// intents and comes above what others have read.
+/// Adapts a write outside a transaction to the participant. The write runs as one `Apply`, which
+/// waits for locks and intents and commits above earlier reads of its keys.
 ///
-/// Immutable. The keys are locked while it is evaluated, so the store's newest versions are what it
-/// sees.
+/// Immutable. The keys are locked during the evaluation, so it sees the store's newest versions.
 record SingleWrite(Command command, @Nullable RequestBinding binding) implements Request.Operation {
-  /// Names this coordinator: outcomes of single operations are the leader's own, whichever it is.
+  /// The coordinator id in the transaction ids of single writes. It is the same on all nodes,
+  /// because whichever replica leads decides their outcomes.
   private static final long COORDINATOR = 0;
 
   /// Returns the request for one attempt.
@@ -62,10 +62,10 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
         : new Version(version.timestamp(), value.expiresAtMillis(), value.bytes());
   }
 
-  /// Decodes the answer that is remembered under a write's request id. The result is a refusal if
-  /// the id belongs to another role or request.
+  /// Decodes the response that is stored under a write's request id. The result is a failure if the
+  /// id belongs to another role or request.
   ///
-  /// @param at when it was committed
+  /// @param at the commit timestamp
   static Evaluator.Result result(PendingWrite write, Value stored, long at) {
     Failure mismatch = BoundAnswer.refusal(stored.bytes(), write.binding());
     if (mismatch != null) {
@@ -84,7 +84,7 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
     }
   }
 
-  /// Converts the result of a first try that ran as a program, because its keys were on several
+  /// Converts the result of a first attempt that ran as a program, because its keys were on several
   /// shards.
   private static Evaluator.Result asOfShard(Command command, Evaluator.Result result, long at) {
     if (command instanceof Command.Conditional conditional) {
@@ -98,8 +98,8 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
     return ranAtRouter ? Evaluator.written(at) : result;
   }
 
-  /// Returns whether a result is of the command's kind: all that can be checked of an outcome
-  /// without a binding.
+  /// Returns whether a result matches the command's kind. Nothing more can be checked of an outcome
+  /// without a fingerprint.
   private static boolean fits(Command command, byte[] body, long at)
       throws InvalidProtocolBufferException {
     return switch (command) {
@@ -114,8 +114,9 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
     };
   }
 
-  /// A transaction's answer is its client's bytes. They must not pass for a failure that routers
-  /// act on, such as a conflict or a change of leader.
+  /// Returns whether a command can fail in this way. A transaction's stored response is bytes from
+  /// its client. They must not pass for a failure that routers act on, such as a conflict or a
+  /// leader change.
   private static boolean canEndIn(Command command, Failure failure) {
     return failure instanceof Failure.Invalid
         || failure instanceof Failure.WrongValue
@@ -126,7 +127,7 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
     return new Evaluator.Result(new byte[0], RequestBinding.usedForAnotherRequest());
   }
 
-  /// The last write of each key counts.
+  /// Collects the effects as participant writes. The last write of each key wins.
   private static final class Sink implements WriteSink {
     private final Map<Key, Write> writes = new LinkedHashMap<>();
     private @Nullable Value load;

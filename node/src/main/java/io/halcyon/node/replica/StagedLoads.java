@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// To the participant such a proposal is in flight: its keys stay locked and its timestamp is not
 /// closed, while other proposals overtake it. A load that cannot be staged goes through the log
-/// unchanged. What is held ends with its participant, so it never crosses a change of leader or of
-/// ownership.
+/// unchanged. Held proposals are discarded with their participant, so they never cross a change of
+/// leader or ownership.
 ///
-/// Owned by the proposer's turn.
+/// Owned by the shard's executor.
 final class StagedLoads {
   private static final Logger log = LoggerFactory.getLogger(StagedLoads.class);
 
@@ -51,7 +51,7 @@ final class StagedLoads {
         && Levels.of(replica.cluster()) >= Levels.SPLITS;
   }
 
-  /// Notes a call to the participant; returns whether it is a load to be staged.
+  /// Registers a call to the participant, and returns whether it is a load to be staged.
   boolean asked(long number, HostedCall call) {
     if (call instanceof HostedCall.Write hosted
         && hosted.write().command() instanceof Command.Load load
@@ -68,7 +68,7 @@ final class StagedLoads {
     }
   }
 
-  /// Begins to stage a proposal's data; returns false if it is not that of a load to be staged.
+  /// Starts staging a proposal's data. Returns false if the proposal is not a load to be staged.
   boolean hold(Effect.Propose proposal) {
     List<Change> changes = proposal.changes();
     if (byCall.isEmpty()
@@ -127,9 +127,9 @@ final class StagedLoads {
     return ready.size();
   }
 
-  /// Begins an empty entry with the next staged file.
+  /// Adds the next staged file to an empty entry.
   ///
-  /// @param unstaged takes the proposals that carry their data themselves
+  /// @param unstaged receives the proposals that carry their data themselves
   /// @return the proposal that must follow in the same entry; null if no file is ready
   Effect.@Nullable Propose begin(EntryWriter entry, Consumer<Effect.Propose> unstaged) {
     for (Ready next = ready.poll(); next != null; next = ready.poll()) {

@@ -21,21 +21,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard owns, and whose records it takes in: the shard's side of a movement of tokens. The
-/// rules are {@link Tenure}'s; here they meet the replica.
+/// A shard's side of token moves and splits: changes which tokens it owns, and which session may
+/// import records. {@link Tenure} defines the rules; this class applies them to the replica.
 ///
-/// Thread-safe. Calls block, except those of the proposer's turn.
+/// Thread-safe. Calls block, except those from the shard's executor.
 public final class Tenancy {
   private static final byte[] SESSION = "session".getBytes(StandardCharsets.UTF_8);
   private static final byte[] HISTORY = "history".getBytes(StandardCharsets.UTF_8);
   private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES + 1;
   private static final int TIMEOUT_SECONDS = 10;
 
-  /// What the source says when it has given tokens up.
+  /// The state that the source passes to the target after releasing tokens.
   ///
-  /// @param bound at or above everything that it has served (C1)
-  /// @param forgottenBefore what is remembered of older requests may be dropped
-  /// @param historyFrom below it versions may be missing
+  /// @param bound at or above every timestamp that the source has served (C1)
+  /// @param forgottenBefore the deduplication horizon: outcomes of older requests may have been
+  ///     dropped
+  /// @param historyFrom the GC horizon: older versions may be missing
   /// @param locks a page with the locks of the tokens' keys; empty if there are none
   public record Terms(long bound, long forgottenBefore, long historyFrom, ByteString locks) {}
 
@@ -59,7 +60,7 @@ public final class Tenancy {
     return new Tenure(replica.ownedEpoch(), now.latest(), now.open());
   }
 
-  /// Takes note of a record of the shard's metadata, as it is applied.
+  /// Handles an applied metadata record.
   void applied(byte[] name, byte[] value, ShardStore store) {
     purge.applied(name, value);
     ReplicaErasure.applied(name, store);
@@ -72,7 +73,7 @@ public final class Tenancy {
     }
   }
 
-  /// Has an entry raise the horizon of every replica.
+  /// Adds an effect that raises the GC horizon of every replica.
   static void refuseReadsBelow(long timestamp, EntryWriter entry) {
     entry.meta(HISTORY, ByteBuffer.allocate(Long.BYTES).putLong(timestamp).array());
   }
@@ -90,7 +91,7 @@ public final class Tenancy {
     ReplicaErasure.restored(store);
   }
 
-  /// Returns why records must not be written or removed, or null; asked in the proposer's turn.
+  /// Returns why records must not be written or removed, or null. Called by the shard's executor.
   @Nullable Failure refusal(Command.Records records) {
     if (records.purge()) {
       return purge.covers(records.tokens()) ? null : overtaken();
@@ -107,9 +108,9 @@ public final class Tenancy {
     return new Failure.Invalid("the movement of these tokens has been taken over by another");
   }
 
-  /// Lets a session, and no other, write records of tokens that the shard does not own.
+  /// Allows one session, and no other, to write records of tokens that the shard does not own.
   ///
-  /// @return whether the shard owns tokens of them already; then nothing is admitted
+  /// @return whether the shard already owns any of the tokens; nothing is admitted then
   public boolean admit(Session session, TokenSet tokens) {
     boolean[] owned = new boolean[1];
     await(
@@ -127,7 +128,8 @@ public final class Tenancy {
     return owned[0];
   }
 
-  /// Decides to admit a session for tokens of which the shard owns none.
+  /// Writes the admission of a session for tokens that the shard does not own, or returns why it is
+  /// rejected.
   @Nullable Failure admitting(Session session, EntryWriter entry) {
     if (!tenure().mayAdmit(session, false)) {
       return overtaken();
@@ -146,7 +148,8 @@ public final class Tenancy {
             .array());
   }
 
-  /// Decides to own a ring's part; nothing happens if the shard does so already.
+  /// Writes the shard's ownership of its part of a ring, or returns why it is rejected. Does
+  /// nothing if the shard already has that epoch.
   @Nullable Failure owning(RingRecord ring, EntryWriter entry) {
     if (ring.getEpoch() == tenure().epoch()) {
       return null;
@@ -162,7 +165,7 @@ public final class Tenancy {
     return null;
   }
 
-  /// Has the shard own its part of a ring, from which tokens may be missing that it served so far.
+  /// Makes the shard own its part of a ring, which may lack tokens that it has served so far.
   public Terms own(RingRecord ring) {
     Ownership next = Ownership.parse(replica.shard(), ring.toByteArray(), replica.heat());
     var locks = new AtomicReference<>(ByteString.EMPTY);
@@ -177,10 +180,10 @@ public final class Tenancy {
     return new Terms(store.bound(), store.forgottenBeforeMillis(), store.gcHorizon(), locks.get());
   }
 
-  /// Has the shard own tokens whose records were taken in during a session.
+  /// Makes the shard own the tokens whose records it imported in a session.
   ///
-  /// The clock comes first: what this leader writes is above everything that the source has served,
-  /// and so is the bound in the entry, above which every later leader writes.
+  /// The clock is merged first. This leader then writes above everything that the source has
+  /// served. The entry's bound is above that too, and every later leader writes above the bound.
   public void install(RingRecord ring, Session session, Terms terms) {
     if (!serving.clock().merge(terms.bound())) {
       throw new HalcyonException(

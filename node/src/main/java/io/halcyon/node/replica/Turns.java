@@ -4,16 +4,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// Runs a shard's evaluation on one thread at a time, and on none for long.
+/// Runs a shard's evaluation serially, and never occupies a thread for long. One such execution is
+/// a *run*.
 ///
-/// A turn may *borrow* the thread that brought its work ({@link Evaluation}): an event loop, the
-/// timer, the one that applies. Leases are renewed by way of all three, so a node whose turns kept
-/// them would be declared down. After a slice of time a turn therefore goes on at the end of the
-/// pool's queue, also from the pool, where the system shard may be waiting.
+/// A run may *borrow* the thread that triggered it ({@link Evaluation}): an event loop, the timer
+/// or the apply thread. Lease renewals depend on all three, so a node whose runs held them would be
+/// declared down. After a time slice, a run therefore yields and continues at the end of the pool's
+/// queue. It also yields on the pool, where the system shard may be waiting.
 ///
-/// {@link #kick} and {@link #kickHere} are for any thread and never wait; the rest is for the turn.
+/// {@link #kick} and {@link #kickHere} may be called by any thread and never wait. The other
+/// methods are for the run itself.
 final class Turns {
-  /// Far below a lease, and far above what ordinary turns take.
+  /// Far shorter than a lease, and far longer than an ordinary run.
   static final long SLICE_NANOS = 10_000_000;
 
   private final Evaluation evaluation;
@@ -23,35 +25,36 @@ final class Turns {
   private boolean borrowed;
   private long endNanos;
 
-  /// @param step does some of what there is to do, and returns whether there may be more; throws
-  ///   nothing
+  /// @param step does some of the pending work, and returns whether there may be more; must not
+  ///     throw
   Turns(Evaluation evaluation, LongSupplier nowNanos, BooleanSupplier step) {
     this.evaluation = evaluation;
     this.nowNanos = nowNanos;
     this.step = step;
   }
 
-  /// Sees to it that a step begins after this call, on another thread.
+  /// Ensures that a step starts after this call, on another thread.
   void kick() {
     if (kicks.getAndIncrement() == 0) {
       onPool();
     }
   }
 
-  /// The same on the calling thread, which holds no lock, unless a turn is under way.
+  /// Like {@link #kick}, but runs on the calling thread unless a run is in progress. The caller
+  /// must hold no lock.
   void kickHere() {
     if (kicks.getAndIncrement() == 0) {
       evaluation.caller().execute(() -> run(true));
     }
   }
 
-  /// Returns whether the step should end soon; it is followed by another if it says so.
+  /// Returns whether the step should return soon. Another step follows if it reports more work.
   boolean sliceIsOver() {
     return nowNanos.getAsLong() - endNanos >= 0;
   }
 
-  /// Returns whether something may be begun that can take longer than a slice. If not, the slice is
-  /// over, and in the next one it may.
+  /// Returns whether work that can exceed a time slice may start, which is true only on the pool.
+  /// Otherwise ends the slice, so that the run continues on the pool.
   boolean mayTakeLong() {
     if (borrowed) {
       endNanos = nowNanos.getAsLong();

@@ -16,13 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what plain writes depend on: from memory if possible, else on the read pool while the
-/// write is deferred. A write that prefetches versions latches their keys until it is evaluated, so
-/// the versions stay the newest.
+/// Reads the data that plain-mode writes depend on: from memory if possible, otherwise on the read
+/// pool while the write is deferred. A write that prefetches versions latches their keys until it
+/// is evaluated, so the versions stay the newest.
 ///
-/// Owned by the proposer's turn.
+/// Owned by the shard's executor.
 final class WritePrefetches {
-  /// Values beyond so many bytes are not kept, but read again when the write is evaluated.
+  /// Values beyond this total size are not retained, but read again when the write is evaluated.
   private static final int KEPT_BYTES_MAX = 16 << 20;
 
   private final Replica replica;
@@ -40,9 +40,9 @@ final class WritePrefetches {
     this.reads = reads;
   }
 
-  /// Discards what was read in another term or under another ownership.
+  /// Discards the prefetches of another term or ownership.
   ///
-  /// @param now null if plain writes are not evaluated any more
+  /// @param now the current leader state; null if plain mode has ended
   void keepOnlyOf(@Nullable LeaderState now) {
     if (now != leader || ownership != replica.ownership()) {
       leader = now;
@@ -69,9 +69,9 @@ final class WritePrefetches {
   }
 
   /// Returns the stored outcome of a write's request id, or null. The write is registered as the
-  /// first try of that id, so none is stored meanwhile.
+  /// first attempt of that id, so no outcome is stored meanwhile.
   ///
-  /// @throws WouldBlockException if it is being prefetched now
+  /// @throws WouldBlockException if a prefetch has been started
   @Nullable RequestOutcome outcome(PendingWrite write) {
     RequestId id = write.command().id();
     return read(outcomes, write, () -> Optional.ofNullable(replica.shardState().outcome(id)))
@@ -80,12 +80,13 @@ final class WritePrefetches {
 
   /// Returns the newest stored versions of a write's keys.
   ///
-  /// @param entry of the entry being evaluated, which has all writes in flight on these keys
+  /// @param entry the overlay of the entry being evaluated, which has all in-flight writes of these
+  ///     keys
   /// @throws WouldBlockException if the write must be deferred
   Map<Key, Overlay.Slot> versions(PendingWrite write, Overlay entry) {
     List<byte[]> keys = write.command().keys();
     if (Lists.any(keys, entry::wrote)) {
-      // A prefetch could miss that entry.
+      // A prefetch could miss that entry's writes.
       return ReadScope.cacheOnly(() -> newest(Lists.filter(keys, key -> !entry.wrote(key))));
     }
     try {
@@ -96,7 +97,7 @@ final class WritePrefetches {
     }
   }
 
-  /// Takes note that a write is evaluated or answered.
+  /// Releases the prefetches and latches of a write that is evaluated or settled.
   void release(PendingWrite write) {
     if (!outcomes.isEmpty()) {
       outcomes.keySet().remove(write);

@@ -1,5 +1,5 @@
-/// One shard replica: admission, reads under C1–C3, evaluation of writes, group commit. Start at
-/// Replica.
+/// One shard replica: admission control, reads under C1, C2 and C4, evaluation of writes, and group
+/// commit. Start reading at {@link io.halcyon.node.replica.Replica}.
 @NullMarked
 package io.halcyon.node.replica;
 

@@ -31,7 +31,7 @@ import io.halcyon.proto.v1.UndrainNodeResponse;
 
 /// Serves `halcyon.v1.Admin` for this node. Calls may block.
 public final class AdminService extends AdminGrpc.AdminImplBase {
-  /// What an operator may ask of a node; calls throw `HalcyonException`.
+  /// The operator requests that a node serves. Calls throw `HalcyonException`.
   public interface Host {
     GetClusterResponse cluster();
 
@@ -40,27 +40,27 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     void undrain(long node);
 
-    /// Has a node's replicas moved to others; returns how many it has left.
+    /// Starts moving a node's replicas to other nodes, and returns how many it has left.
     int decommission(long node);
 
     void recommission(long node);
 
-    /// Stops or allows moves that only balance, and limits what tokens on the move may cost.
+    /// Pauses or resumes rebalancing, and sets the rate limit of token moves.
     void rebalance(SetRebalanceRequest request);
 
-    /// Begins to move tokens between shards.
+    /// Starts moving tokens between shards.
     ChangeRingResponse changeRing(ChangeRingRequest request);
 
     /// Changes a placement rule or the replication factor.
     ChangePlacementResponse changePlacement(ChangePlacementRequest request);
 
-    /// Makes the cluster work at the newest level that all its nodes can; returns that.
+    /// Raises the cluster version to the newest that all nodes support, and returns it.
     int finalizeUpgrade();
 
     /// Stores a setting of `ALTER SYSTEM`; returns the version of the state that has it.
     long setSystemSetting(SetSystemSettingRequest request);
 
-    /// Sets, renews or ends a router's hold on old versions.
+    /// Sets, renews or releases a router's protected timestamp.
     void holdHistory(HoldHistoryRequest request);
 
     void transferLeader(int shard, long target);

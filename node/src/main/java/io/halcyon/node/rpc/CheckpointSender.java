@@ -22,12 +22,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/// Streams the files of a checkpoint with flow control: never more in memory than the stream wants.
+/// Streams the files of a checkpoint with flow control, so that it buffers no more than the stream
+/// accepts.
 ///
-/// On a thread of its own: gRPC tells that a stream is ready by the same executor that runs the
-/// call's method, so a method that waits for it would wait for itself.
+/// Uses a dedicated thread. gRPC signals readiness on the executor that runs the call's method, so
+/// a method that waited for the signal would deadlock.
 final class CheckpointSender {
-  /// Gets wait while the event loop writes one.
+  /// Small, because get requests wait while the event loop writes a chunk.
   private static final int CHUNK_BYTES = 256 << 10;
 
   private static final int STALL_SECONDS = 60;
@@ -36,27 +37,27 @@ final class CheckpointSender {
   private final Semaphore ready = new Semaphore(0);
   private final Map<String, HeldTable> held = new HashMap<>();
 
-  /// One for all chunks, since the stream has copied a message when it has taken it: a new one each
-  /// would stop the node for a collection every few seconds.
+  /// Reused for all chunks, since the stream copies a message when it accepts it. A new buffer per
+  /// chunk would cause a GC pause every few seconds.
   private final byte[] buffer = new byte[CHUNK_BYTES];
 
-  /// What the next chunk says beside its data.
+  /// The next chunk's metadata.
   private CheckpointChunk.Builder next = CheckpointChunk.newBuilder();
 
-  /// Where checkpoints come from; calls may throw `HalcyonException`.
+  /// Creates checkpoints. Calls may throw `HalcyonException`.
   interface Source {
-    /// Returns where a checkpoint may be made; deleted afterwards.
+    /// Returns the directory in which to create a checkpoint. It is deleted afterwards.
     Path directory() throws IOException;
 
     Checkpoint checkpoint(Path directory);
 
-    /// A file of the checkpoint, and so of the store, has a read error.
+    /// Reports a read error in a file of the checkpoint, which the store shares.
     void unreadable(ReadErrors.UnreadableFileException error);
   }
 
-  /// Begins to answer a call, and returns.
+  /// Starts serving a call in the background.
   ///
-  /// @param held what the receiver has
+  /// @param held the SST files that the receiver already has
   static void serve(
       ServerCallStreamObserver<CheckpointChunk> stream, List<HeldTable> held, Source source) {
     CheckpointSender sender = new CheckpointSender(stream);
@@ -109,7 +110,7 @@ final class CheckpointSender {
       if (!sendFile(directory, file)) {
         return;
       }
-      // The link may be the last one by now.
+      // Frees the space early: this may be the file's last hard link by now.
       Files.delete(directory.resolve(file));
     }
     stream.onNext(next.setLast(true).build());

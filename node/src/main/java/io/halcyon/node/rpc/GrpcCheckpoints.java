@@ -35,10 +35,11 @@ import java.util.zip.CRC32C;
 /// Fetches checkpoints from other nodes by gRPC. Every file's checksum is verified and everything
 /// is forced to disk before it returns. Thread-safe.
 public final class GrpcCheckpoints implements CheckpointSource {
-  /// A shard that waits for its turn may have lost a replica meanwhile, and be in a hurry.
+  /// How often a waiting fetch is reclassified: its shard may have lost a replica, which makes the
+  /// fetch urgent.
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
-  /// The logs of the same disk would wait behind a whole file.
+  /// Syncing a whole file at once would delay the logs on the same disk.
   private static final int UNFORCED_BYTES_MAX = 1 << 20;
 
   private final GrpcPeers peers;
@@ -58,7 +59,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
   @Override
   public void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
     copies.put(shard, ReplicaCopy.getDefaultInstance());
-    // The sender holds on to the checkpoint's files until the call ends.
+    // The sender retains the checkpoint's files until the call ends.
     try (var _ = turn(shard);
         Context.CancellableContext call = Context.ROOT.withCancellation()) {
       Context before = call.attach();
@@ -72,7 +73,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
     }
   }
 
-  /// Returns how far the fetch of a shard is, if there is one.
+  /// Returns the progress of a shard's fetch, if there is one.
   public Optional<ReplicaCopy> progress(ShardId shard) {
     return Optional.ofNullable(copies.get(shard));
   }
@@ -141,7 +142,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
   }
 
   private void arrived(ShardId shard, int bytes, long ofBytes, long beganNanos) {
-    // The stream's flow control passes the pause on to the sender.
+    // The stream's flow control propagates the pause to the sender.
     LockSupport.parkNanos(bandwidth.pause(view.current(), shard, bytes).toNanos());
     long elapsed = Duration.ofNanos(clock.monotonicNanos() - beganNanos).toMillis();
     copies.computeIfPresent(

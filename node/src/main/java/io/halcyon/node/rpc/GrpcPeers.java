@@ -49,7 +49,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Asks other nodes by gRPC; one channel per address, opened on first use. Thread-safe.
+/// Calls other nodes by gRPC, with one channel per address, opened on first use. Thread-safe.
 public final class GrpcPeers implements Peers, AutoCloseable {
   private static final long DEADLINE_MILLIS = 1_500;
   private static final long CHANGE_DEADLINE_MILLIS = 15_000;
@@ -61,7 +61,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
     this.loops = loops;
   }
 
-  /// Returns a watch of the node's clock that asks the others over these channels.
+  /// Returns a {@link ClockWatch} that queries the other nodes over these channels.
   public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
     return new ClockWatch(clock, host, this::channel, loops.next());
   }
@@ -193,7 +193,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
 
     @Override
     public void onNext(ClusterState value) {
-      // An exception cancels the call, and the next one begins with a whole state.
+      // An exception cancels the call, and the next call begins with a full state.
       received = ClusterDeltas.decode(received, value);
       state.accept(received);
     }

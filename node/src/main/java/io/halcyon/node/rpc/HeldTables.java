@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Recognises the tables of a checkpoint that its receiver has already, without reading them whole.
-/// A mistake would be found when the checkpoint is verified: each block's checksum depends on the
-/// table that it was written for.
+/// Identifies the SST files of a checkpoint that its receiver already has, without reading them in
+/// full. A false match would be detected when the checkpoint is verified: each block's checksum
+/// depends on the file that it was written for.
 final class HeldTables {
   private static final int TAIL_BYTES = 64 * 1024;
 
   private HeldTables() {}
 
-  /// Describes the tables in a directory.
+  /// Returns the fingerprints of the SST files in a directory.
   static List<HeldTable> in(Path directory) throws IOException {
     List<HeldTable> held = new ArrayList<>();
     try (var tables = Files.newDirectoryStream(directory, "*.sst")) {

@@ -44,7 +44,7 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
   private final HlcExchange hlc;
   private final Map<String, FrameConnection> connections = new HashMap<>();
 
-  /// Of each shard the addresses of its replicas, the one that answered last at the head.
+  /// The addresses of each shard's replicas, with the last one that responded at the head.
   private final Map<Integer, Deque<String>> replicas = new HashMap<>();
 
   /// @param state must have a ring
@@ -111,7 +111,7 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
             answer.completeExceptionally(new HalcyonException(failure));
           }
         });
-    // The event loop, which keeps the deadline, stops when the node closes.
+    // The event loop enforces the deadline, but stops when the node closes.
     return answer.orTimeout(2L * DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
   }
 

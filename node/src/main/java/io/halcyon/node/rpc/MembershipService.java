@@ -41,8 +41,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     this.streams = streams;
   }
 
-  /// Returns the IP address of each process that watches the cluster state as release 0.1.0 does. A
-  /// router of that release that refuses the cluster version makes itself known in no other way.
+  /// Returns the IP address of each process that watches the cluster state without deltas, as
+  /// release 0.1.0 does. That is the only way to detect a router of that release that rejects the
+  /// cluster version.
   List<String> watchersWithoutDeltas() {
     return List.copyOf(watchersWithoutDeltas.values());
   }
@@ -112,7 +113,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     stream.setOnCancelHandler(stop);
   }
 
-  /// Sends states one after the other; a slow reader skips to the newest, so nothing piles up.
+  /// Sends states in order. A slow reader skips to the newest, so nothing piles up.
   private static final class LatestState {
     private final OpenStreams.Outgoing<ClusterState> stream;
     private final boolean deltas;

@@ -11,7 +11,7 @@ import io.halcyon.proto.v1.ClusterState;
 
 /// Serves `halcyon.internal.v1.NodeHistory`. Calls may block.
 public final class NodeHistoryService extends NodeHistoryGrpc.NodeHistoryImplBase {
-  /// Answers the calls, or throws `HalcyonException`.
+  /// Serves the calls, or throws `HalcyonException`.
   public interface Host {
     ClusterState change(HistoryChange change);
 

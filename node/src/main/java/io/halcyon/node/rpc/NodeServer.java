@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's gRPC server: the shards' pipeline, watches and checkpoints, membership, routers'
-/// questions, admin.
+/// The node's gRPC server. It serves the shards' pipeline, watches, checkpoints, membership, the
+/// relay between routers, and administration.
 public final class NodeServer implements AutoCloseable {
   private final RpcServer server;
   private final OpenStreams streams;
@@ -36,7 +36,7 @@ public final class NodeServer implements AutoCloseable {
   /// Starts the server.
   ///
   /// @param replicas the hosted replicas; null while the node belongs to no cluster
-  /// @param scans a bounded pool for reads of ranges
+  /// @param scans a bounded pool for range reads
   /// @throws IOException if the address cannot be bound
   public static NodeServer start(
       InetSocketAddress address,
@@ -77,11 +77,11 @@ public final class NodeServer implements AutoCloseable {
     return new NodeServer(server, streams);
   }
 
-  /// What the services are served from.
+  /// The dependencies of the services.
   ///
-  /// @param reading of the clock, as routers are told it
-  /// @param answers for large answers to routers
-  /// @param changes for what watches tell
+  /// @param reading supplies the clock reading that is sent to routers
+  /// @param answers the memory pool for large responses to routers
+  /// @param changes the memory pool for watch events
   public record Services(
       ShardsService.Host shards,
       MembershipPort membership,

@@ -6,13 +6,13 @@ import io.halcyon.rpc.Failures;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The streams that end only when their reader goes away: a server that closes ends them itself, or
-/// it would wait for them. Thread-safe.
+/// Tracks the streams that normally end only when their reader goes away. A closing server ends
+/// them itself, or it would wait for them. Thread-safe.
 final class OpenStreams {
   private final Set<Outgoing<?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// One such stream, with one writer at a time; silent once it has ended.
+  /// One such stream. It serializes its writers, and drops messages once it has ended.
   static final class Outgoing<T> {
     private final ServerCallStreamObserver<T> stream;
     // Guarded by this object's lock.
@@ -26,7 +26,7 @@ final class OpenStreams {
       return !ended && stream.isReady() && !stream.isCancelled();
     }
 
-    /// To be called while the call is being begun.
+    /// Sets the readiness callback. Must be called while the call is being started.
     void whenReady(Runnable then) {
       stream.setOnReadyHandler(then);
     }

@@ -37,7 +37,7 @@ public final class OperationMetrics {
     }
   }
 
-  /// Wraps a responder so that the answer is counted and timed.
+  /// Wraps a responder so that the response is counted and timed.
   Reply timed(OpKind kind, Responder responder) {
     long started = clock.monotonicNanos();
     return new Reply() {

@@ -20,10 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a router's question on to the other routers that attend this node, and their answers back
-/// (docs/internals/read-write-path.md#router-fan-out). It reads neither. Thread-safe; blocks.
+/// Relays a router's request to the other routers that are attached to this node, and relays their
+/// responses back (docs/internals/read-write-path.md#router-fan-out). It interprets neither.
+/// Thread-safe; blocks.
 final class RoutersService extends RoutersGrpc.RoutersImplBase {
-  /// Less than routers wait for a node, so that they learn which router it was that kept silent.
+  /// Shorter than a router's timeout for the node, so that it learns which peer did not respond.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
   private final OpenStreams streams;
@@ -47,7 +48,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
 
   @Override
   public void ask(RelayedQuestion asked, StreamObserver<RelayedAnswer> responses) {
-    // Who has heard enough cancels; with a handler set, what is still sent then does not throw.
+    // A caller cancels once it has enough responses. With a handler set, later sends do not throw.
     ((ServerCallStreamObserver<RelayedAnswer>) responses).setOnCancelHandler(() -> {});
     RelayedQuestion question = asked.toBuilder().setNumber(numbers.incrementAndGet()).build();
     List<Attendant> others =
@@ -78,7 +79,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
     }
   }
 
-  /// One router's call.
+  /// The relay stream of one router.
   private final class Attendant implements StreamObserver<RelayedAnswer> {
     private final OpenStreams.Outgoing<RelayedQuestion> questions;
     private final Map<Long, CompletableFuture<RelayedAnswer>> awaited = new ConcurrentHashMap<>();
@@ -88,12 +89,12 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
       this.questions = questions;
     }
 
-    /// Returns what completes with the answer, or in time without one.
+    /// Sends a request. The future completes with the response, or with an empty one on timeout.
     CompletableFuture<RelayedAnswer> ask(RelayedQuestion question) {
       RelayedAnswer silence = RelayedAnswer.newBuilder().setRouter(name).build();
       boolean nameSuffices =
           question.getListRouters() && !silence.getRouter().getRelease().isEmpty();
-      // Questions must not pile up for a router that reads none.
+      // Requests must not pile up for a router that does not read them.
       if (nameSuffices || !questions.ready()) {
         return CompletableFuture.completedFuture(silence);
       }

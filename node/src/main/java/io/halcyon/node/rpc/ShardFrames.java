@@ -22,16 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves one router's stream: hands each operation to its shard's replica, and starts the
-/// evaluation of writes when the frame has been read whole, so that one frame becomes one log
-/// entry.
+/// Serves one router's stream: passes each operation to its shard's replica. It starts evaluating
+/// writes once the whole frame is read, so that one frame becomes one log entry.
 ///
-/// Point reads begin on the event loop, which never waits for the disk. Ranges go to a bounded
-/// pool, and so do the gets of a frame that takes long: thousands of large values.
+/// Point reads start on the event loop, which never waits for the disk. Range reads go to a bounded
+/// pool, and so do the remaining gets of a slow frame, such as one for thousands of large values.
 final class ShardFrames implements FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(ShardFrames.class);
 
-  /// For so long the gets of one frame may hold the loop, which also renews the node's lease.
+  /// How long the gets of one frame may occupy the event loop, which also carries lease renewals.
   private static final Duration ON_LOOP = Duration.ofMillis(20);
 
   private final Supplier<@Nullable ReplicaSet> replicas;
@@ -42,7 +41,7 @@ final class ShardFrames implements FrameHandler {
   private final Tracing tracing;
   private final List<Replica> touched = new ArrayList<>();
 
-  // Whether the frame under way has had a read, and when its first.
+  // Whether the current frame has had a read, and when the first one arrived.
   private boolean frameReads;
   private long frameNanos;
 
@@ -100,11 +99,12 @@ final class ShardFrames implements FrameHandler {
     }
   }
 
-  /// Whatever happens, somebody waits for an answer.
+  /// Serves a read on the pool. The router must get a response even after an unexpected exception.
   private void read(Replica replica, OpRequest request, Reply reply, long arrivedNanos) {
     long waited = clock.physical().monotonicNanos() - arrivedNanos;
     if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis()) {
-      // It has been asked again by now: to serve both would make the queue ever longer.
+      // The router has retried by now. Serving both requests would make the queue grow without
+      // bound.
       reply.fail(new Failure.DeadlineExceeded("the read timed out in the queue"));
       return;
     }
@@ -136,7 +136,7 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public boolean mergeHlc(long hlc) {
-    // A node that is starting has no time to judge by, and refuses every operation.
+    // A starting node has no checked time to compare with, and rejects every operation anyway.
     return replicas.get() == null || clock.merge(hlc);
   }
 }

@@ -35,25 +35,25 @@ import org.jspecify.annotations.Nullable;
 /// Serves `halcyon.internal.v1.Shards`, except its pipeline, which {@link ShardFrames} serves.
 /// Calls may block.
 public final class ShardsService extends ShardsGrpc.ShardsImplBase {
-  /// What the service needs of its node.
+  /// The node's operations that the service uses.
   public interface Host {
     /// @throws HalcyonException with `NotLeader` if this node hosts no replica of the shard, with
     ///   `Unavailable` while it is starting
     Replica replica(int shard);
 
-    /// Opens an empty replica of a shard that is on its way to this node.
+    /// Opens an empty replica of a shard that is moving to this node.
     ///
-    /// @param node the node that the caller means
-    /// @throws HalcyonException with `Unavailable` if it cannot be opened yet
+    /// @param node the id that the caller expects this node to have
+    /// @throws HalcyonException with `Unavailable` if the replica cannot be opened yet
     void prepare(int shard, NodeId node);
 
-    /// Does a step of moving tokens.
+    /// Executes a step of a token move or split.
     MoveTokensResponse moveTokens(MoveTokensRequest request);
 
-    /// Goes on hashing a replica's snapshot.
+    /// Continues hashing a replica's snapshot.
     HashReplicaResponse hashReplica(HashReplicaRequest request);
 
-    /// Begins a watch; the returned task ends it.
+    /// Starts a watch, and returns a task that cancels it.
     Runnable watch(Replica replica, WatchedKeys watched, long afterTimestamp, WatchSink sink);
 
     /// Returns a new empty directory for a checkpoint, on the stores' file system.

@@ -6,7 +6,7 @@ import io.halcyon.node.replica.Reply;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 
-/// Ends the span of a request with its answer.
+/// A reply that ends the request's trace span when it responds.
 record TracedReply(TraceSpan span, Reply reply) implements Reply {
   /// Returns `reply` itself unless the router traces the request.
   static Reply of(Tracing tracing, OpRequest request, Reply reply) {

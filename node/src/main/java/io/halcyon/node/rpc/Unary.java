@@ -5,7 +5,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.Failures;
 import java.util.function.Supplier;
 
-/// Answers a unary call with what a supplier returns, or with the failure that it throws.
+/// Completes a unary gRPC call with a supplier's result, or with the failure that the supplier
+/// throws.
 final class Unary {
   private Unary() {}
 

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Polls the nodes for sizes and load, and begins what {@link ShardingPolicy} decides. Works at the
-/// system shard's leader; a new leader measures all durations from the start.
+/// Polls the nodes for sizes and load, and starts the split or merge that {@link ShardingPolicy}
+/// picks. Runs at the system shard's leader; a new leader measures all durations from the start.
 ///
 /// {@link #round} is called by one thread at a time, {@link #heldBack} by any.
 public final class AutoSharder {
@@ -35,7 +35,7 @@ public final class AutoSharder {
 
   private static final int POLLS_PER_DECISION = 4;
 
-  /// What it needs of the node; calls throw `HalcyonException`.
+  /// The node's operations that the sharder uses. Calls throw `HalcyonException`.
   public interface Host extends TokenMover.Records {
     /// Returns the term in which this node leads the system shard; 0 if it does not.
     long term();
@@ -78,7 +78,7 @@ public final class AutoSharder {
     return poll.term() == host.term() ? poll.heldBack() : List.of();
   }
 
-  /// Polls if that is due, and begins at most one split or merge.
+  /// Polls if that is due, and starts at most one split or merge.
   public void round() {
     ClusterState state = host.current();
     if (Levels.of(state) < Levels.SPLITS || state.hasSplit()) {

@@ -23,12 +23,12 @@ import java.util.function.LongPredicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/// What the nodes report at one moment.
+/// The sizes and load that the nodes report in one poll.
 ///
 /// @param shards the data shards whose leader reported
-/// @param machines by node
+/// @param machines the load of each node's machine, by node id
 record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
-  /// @param reports by node; without those that did not answer
+  /// @param reports by node id, without the nodes that did not respond
   static ClusterUsage of(ClusterState state, Map<Long, GetClusterResponse> reports) {
     Map<Long, MachineLoad> machines = new TreeMap<>();
     reports.forEach((node, report) -> {

@@ -5,11 +5,11 @@ import java.util.List;
 
 /// The size and load of a data shard, as its leader reports them.
 ///
-/// @param share of its placement group's tokens, from 0 to 1
+/// @param share its fraction of its placement group's tokens, from 0 to 1
 /// @param purging whether `bytes` still includes keys that it lost in a split
 /// @param rate key requests per second
 /// @param hottestKeyRate the part of `rate` that is for one key
-/// @param unhealthyNodes those whose replica is down, failed or not reporting
+/// @param unhealthyNodes the nodes whose replica is down, failed or not reporting
 record ShardUsage(
     ShardRecord record,
     long leader,

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class ShardingPolicy {
   private static final int SHARDS_MAX = 10_000;
 
-  /// @param next what to begin now, if anything
-  /// @param heldBack all others, each with the obstacle
+  /// @param next the split or merge to start now, if any
+  /// @param heldBack all others, each with its obstacle
   record Plan(@Nullable ShardingDecision next, List<ShardingDecision> heldBack) {}
 
   /// A reason whose duration is measured. It starts again when the shard's tokens change.
@@ -49,12 +49,12 @@ final class ShardingPolicy {
     this.balancing = balancing;
   }
 
-  /// Forgets all observations, after a time without any.
+  /// Discards all observations. Called after a gap in the polls.
   void reset() {
     sinceNanos = Map.of();
   }
 
-  /// Takes one observation. A reason counts as lasting if every observation has shown it.
+  /// Processes one observation. A reason counts as lasting if every observation has shown it.
   Plan step(ClusterState state, ClusterUsage usage, long nowNanos) {
     Round round = new Round(state, nowNanos);
     round.consider(usage, PlacementGroups.UNPINNED);
@@ -118,7 +118,7 @@ final class ShardingPolicy {
       }
     }
 
-    /// Notes that a condition holds, and returns for how long it has.
+    /// Records that a condition holds, and returns for how long it has held.
     private Duration observe(Cause cause, ShardUsage shard) {
       Condition condition = Condition.of(cause, shard);
       long since = sinceNanos.getOrDefault(condition, nowNanos);

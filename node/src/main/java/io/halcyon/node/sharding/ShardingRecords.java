@@ -16,7 +16,7 @@ import io.halcyon.rpc.state.Placements;
 import java.util.List;
 import java.util.Optional;
 
-/// How decisions about the number of shards change the cluster state. Pure.
+/// Applies decisions about the number of shards to the cluster state. Pure.
 public final class ShardingRecords {
   static final String IN_PROGRESS = "another split or ring change is in progress";
   static final int DECISIONS_MAX = 16;
@@ -32,8 +32,8 @@ public final class ShardingRecords {
     return nodes <= replication ? 1 : nodes;
   }
 
-  /// Returns the state in which the present shard count is an operator's choice: merges do not go
-  /// below it, and only further nodes cause splits for nodes.
+  /// Returns the state in which the current shard count is an operator's choice. Merges do not go
+  /// below it, and only additional nodes cause splits for the node count.
   public static ClusterState chosen(ClusterState state) {
     if (Levels.of(state) < Levels.SPLITS) {
       return state;

@@ -30,13 +30,13 @@ final class ShardingRules {
   /// A shard splits if it owns more than this many fair shares of a node.
   private static final double FAIR_SHARES_MAX = 1.4;
 
-  /// Hashing spreads keys evenly, so a shard with so many times the mean per token owes that to a
-  /// few shard keys. No split divides those, and it would split without end.
+  /// Hashing spreads keys evenly, so a shard with this multiple of the mean per token owes that to
+  /// a few shard keys. No split divides those, so the shard would split endlessly.
   private static final double SIZE_SKEW_MAX = 3;
 
   private static final double LOAD_SKEW_MAX = 6;
 
-  /// A saturated machine is blamed on a shard that has this part of its node's requests.
+  /// A saturated machine is attributed to a shard that has this fraction of its node's requests.
   private static final double DOMINANT_PART = 2 / 3.0;
 
   private final ShardingConfig config;
@@ -110,7 +110,8 @@ final class ShardingRules {
                 100.0 / nodes)));
   }
 
-  /// While every node holds all data, more shards add two-phase commits and no capacity.
+  /// Returns whether the shard's data should spread over more nodes. While every node holds all
+  /// data, more shards add two-phase commits and no capacity.
   private boolean spreadsOver(int nodes, ShardUsage shard) {
     String setting = state.getSettingsOrDefault(ClusterSettings.REPLICATION, "");
     int replication =

@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks other nodes, in parallel, for their stop phase and their replicas. Thread-safe; blocks for
-/// at most two calls' deadlines.
+/// Queries other nodes, in parallel, for their stop phase and their replicas. Thread-safe; blocks
+/// for at most the deadlines of two calls.
 final class PeerSurvey {
   private static final Logger log = LoggerFactory.getLogger(PeerSurvey.class);
 
@@ -32,7 +32,7 @@ final class PeerSurvey {
     this.executor = executor;
   }
 
-  /// Returns the reports of the nodes that answer.
+  /// Returns the reports of the nodes that respond.
   Map<NodeId, PeerReport> ask(Set<NodeId> nodes) {
     Map<NodeId, CompletableFuture<Optional<PeerReport>>> calls = new HashMap<>();
     for (NodeId node : nodes) {
@@ -46,7 +46,7 @@ final class PeerSurvey {
 
   private Optional<PeerReport> ask(NodeRecord node) {
     try {
-      // The phase comes first: in the other order, the replicas could be those of a process that
+      // The phase is read first. In the other order, the replicas could be those of a process that
       // has stopped since, and the phase that of its successor.
       HelloResponse hello = peers.hello(node.getRpcAddress(), HelloRequest.getDefaultInstance());
       if (hello.getNodeId() != node.getId()) {

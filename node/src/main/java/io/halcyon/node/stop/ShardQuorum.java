@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param others the other voters
 public record ShardQuorum(ShardId shard, List<NodeId> others, boolean hasLeader, long commitIndex) {
-  /// A replica that has not heard from its leader yet does not know that it is behind.
+  /// A replica that has had no message from its leader yet does not know that it is behind.
   private static final long LAG_ENTRIES_MAX = 10_000;
 
   public ShardQuorum {
     others = List.copyOf(others);
   }
 
-  /// Returns the shards of those replicas that work and vote, in order.
+  /// Returns the shards of the healthy, voting replicas, in order.
   public static List<ShardQuorum> of(NodeId self, Collection<Replica> replicas) {
     List<ShardQuorum> shards = new ArrayList<>();
     for (Replica replica : replicas) {
@@ -51,7 +51,7 @@ public record ShardQuorum(ShardId shard, List<NodeId> others, boolean hasLeader,
   /// Returns why the shard would have no quorum without this node. Empty also for a shard of one or
   /// two replicas, because no amount of waiting gives it one.
   ///
-  /// @param peers the nodes that have answered
+  /// @param peers the nodes that have responded
   Optional<String> risk(Map<NodeId, PeerReport> peers) {
     List<String> problems =
         others.stream()

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 /// repeats the request until it is granted, and the node serves as usual meanwhile.
 ///
 /// Two nodes that share a quorum are never both granted while it matters: each publishes `STOPPING`
-/// before it reads the other's phase, so at least one of them sees the other and goes on waiting.
+/// before it reads the other's phase, so at least one of them sees the other and keeps waiting.
 ///
-/// Thread-safe; requests run one at a time and block while other nodes are asked.
+/// Thread-safe; requests run one at a time and block while other nodes are queried.
 public final class StopGuard {
   private static final Logger log = LoggerFactory.getLogger(StopGuard.class);
 
-  /// How long waiting must have protected nothing before it ends. An election or a few calls that
-  /// time out must not look like a lost quorum.
+  /// How long waiting must have been futile before the stop is granted anyway. An election or a few
+  /// timeouts must not look like a lost quorum.
   static final Duration FUTILE_AFTER = Duration.ofSeconds(15);
 
   /// A caller that neither repeats its request nor stops the node has given up.
@@ -75,7 +75,7 @@ public final class StopGuard {
     this.clock = clock;
   }
 
-  /// Returns what other nodes are told; never blocks.
+  /// Returns the phase that is published to other nodes. Never blocks.
   public StopPhase phase() {
     if (shuttingDown) {
       return StopPhase.STOPPING;
@@ -86,7 +86,7 @@ public final class StopGuard {
         : last.phase();
   }
 
-  /// Tells other nodes that this one is stopping, whether or not that was granted.
+  /// Publishes that this node is stopping, whether or not that was granted.
   public void shutdownBegan() {
     shuttingDown = true;
   }
@@ -97,7 +97,7 @@ public final class StopGuard {
       futileSinceNanos = OptionalLong.empty();
       loggedReason = "";
     }
-    // A first look without STOPPING, so that a node that has to wait holds up no other.
+    // Check first without publishing STOPPING, so that a node that must wait blocks no other node.
     Optional<Objection> objection =
         phase() == StopPhase.STOPPING ? Optional.empty() : checkAs(StopPhase.WAITING_TO_STOP);
     if (objection.isEmpty()) {

@@ -1,6 +1,6 @@
 /// Decides whether this node can stop without costing a shard its quorum.
 ///
-/// Must not know who stops the node. Start reading at {@link io.halcyon.node.stop.StopGuard}.
+/// Must not depend on what stops the node. Start reading at {@link io.halcyon.node.stop.StopGuard}.
 @NullMarked
 package io.halcyon.node.stop;
 

@@ -10,17 +10,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The holds on old versions in the cluster's state
-/// (docs/internals/mvcc-storage.md#garbage-collection). Every replica goes by them, so a long read
-/// outlasts its leaders and the movement of its keys. They decide how long a read can go on, never
-/// what it sees: below its horizon a replica refuses.
+/// The routers' protected timestamps in the cluster state
+/// (docs/internals/mvcc-storage.md#garbage-collection). Every replica respects them, so a long read
+/// survives leader changes and token moves. They decide how long a read can run, never what it
+/// sees: a replica rejects reads below its GC horizon.
 ///
 /// Pure.
 public final class HistoryHolds {
-  /// After which nothing is kept any more for a router that has gone.
+  /// A protected timestamp expires this long after its last renewal, in case its router has died.
   private static final Duration LENGTH = Duration.ofMinutes(10);
 
-  /// Nobody can hold more than this beyond the gc window.
+  /// The most history that can be protected beyond the GC window.
   private static final long REACH = HlcTimestamp.packMillis(Duration.ofDays(1).toMillis());
 
   private static final int HOLDS_MAX = 1_000;
@@ -28,9 +28,10 @@ public final class HistoryHolds {
 
   private HistoryHolds() {}
 
-  /// Returns the state with a hold set, renewed or ended.
+  /// Returns the state with a protected timestamp set, renewed or released.
   ///
-  /// @throws HalcyonException if the request is malformed, or there are too many
+  /// @throws HalcyonException if the request is malformed, or there are too many protected
+  ///     timestamps
   public static ClusterState changed(
       ClusterState before, HoldHistoryRequest request, long nowMillis) {
     if (request.getTimestamp() < 0 || request.getHolder().length() > HOLDER_CHARS_MAX) {
@@ -57,9 +58,10 @@ public final class HistoryHolds {
         .build();
   }
 
-  /// Returns the state without the holds that were not renewed in time; the same if there are none.
+  /// Returns the state without the protected timestamps that were not renewed in time; the same
+  /// state if there are none.
   public static ClusterState expired(ClusterState before, long nowMillis) {
-    // One that is dated far ahead was renewed by a leader whose clock was wrong.
+    // A renewal that is dated far ahead was made by a leader whose clock was wrong.
     return without(
         before, hold -> Math.abs(nowMillis - hold.getRenewedMillis()) > LENGTH.toMillis());
   }
@@ -71,9 +73,9 @@ public final class HistoryHolds {
         : before.toBuilder().clearHolds().addAllHolds(kept).build();
   }
 
-  /// Returns below which timestamp versions may go.
+  /// Returns the timestamp below which versions may be garbage collected.
   ///
-  /// @param wanted the same if nobody held any
+  /// @param wanted the GC horizon without protected timestamps
   public static long collectible(ClusterState state, long wanted) {
     long held =
         state.getHoldsList().stream()
@@ -82,7 +84,8 @@ public final class HistoryHolds {
     return Math.max(held, collectibleAnyway(wanted));
   }
 
-  /// The same whichever holds there may be.
+  /// Returns the timestamp below which versions may be collected regardless of protected
+  /// timestamps.
   public static long collectibleAnyway(long wanted) {
     return wanted - REACH;
   }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /// (docs/operate/history-protection.md). Protections cover all shards, so splits and moves need not
 /// carry them. Pure.
 public final class HistoryRecords {
-  /// For feeds, and as many for backups, so that feeds cannot crowd those out.
+  /// The limit applies separately to feeds and backups, so that feeds cannot crowd out backups.
   private static final int PROTECTIONS_MAX = 100;
 
   private static final int FEEDS_PER_ROLE_MAX = 50;

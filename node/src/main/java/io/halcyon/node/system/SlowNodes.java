@@ -10,31 +10,31 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Finds nodes that work, but much slower than the others (Huang et al., "Gray Failure: The
-/// Achilles' Heel of Cloud-Scale Systems", HotOS 2017): a shard that such a node leads is as slow
-/// as it, while one that it only follows does not wait for it.
+/// Detects nodes that work, but much more slowly than the others (Huang et al., "Gray Failure: The
+/// Achilles' Heel of Cloud-Scale Systems", HotOS 2017). A shard is as slow as its leader, but does
+/// not wait for a slow follower.
 ///
-/// Nodes are compared with each other, so that a machine, or a load, which is slow for all changes
-/// nothing; and never more than a minority is marked. Thread-safe.
+/// Nodes are compared with each other, so hardware or load that slows all of them changes nothing.
+/// At most a minority is marked. Thread-safe.
 final class SlowNodes {
-  /// What is faster than this is no reason for anything.
+  /// A latency below this never counts as slow.
   private static final long SLOW_MICROS_MIN = 20_000;
 
-  /// How many times as slow as the others' median.
+  /// A node is slow at this multiple of the other nodes' median latency.
   private static final int FACTOR = 5;
 
-  /// Leadership is not to go to and fro with a disk that is slow now and then.
+  /// Hysteresis: leadership must not flap with a disk that is intermittently slow.
   private static final long RECOVERED_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long FRESH_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// An idle node syncs no log, and its last measurement must not mark it for ever.
+  /// An idle node syncs no log, and its last measurement must not mark it forever.
   private static final long MEASUREMENT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long afterNanos;
   private final Map<Long, Course> courses = new HashMap<>();
 
-  /// What a node has told, and since when it has been slow, or well.
+  /// A node's reported latencies, and the time since which it has been slow or healthy.
   private static final class Course {
     final Measurement sync = new Measurement();
     final Measurement peer = new Measurement();
@@ -57,12 +57,12 @@ final class SlowNodes {
     }
   }
 
-  /// @param after how long a node must have been slow; zero never looks
+  /// @param after how long a node must have been slow; zero disables the detection
   SlowNodes(Duration after) {
     this.afterNanos = after.toNanos();
   }
 
-  /// Forgets everything: it was told to an earlier leader.
+  /// Discards all measurements, which date from an earlier term.
   synchronized void clear() {
     courses.clear();
   }
@@ -81,7 +81,8 @@ final class SlowNodes {
     course.heardNanos = nowNanos;
   }
 
-  /// Returns the state with slow nodes marked, and recovered ones not; the same if nothing changes.
+  /// Returns the state with slow nodes marked and recovered nodes unmarked; the same state if
+  /// nothing changes.
   synchronized ClusterState judged(ClusterState state, long nowNanos) {
     List<NodeRecord> active =
         state.getNodesList().stream()
@@ -97,7 +98,7 @@ final class SlowNodes {
           || stale(course, nowNanos)) {
         continue;
       }
-      // While the detection is off, a mark from before is cleared like that of a recovered node.
+      // While the detection is off, an earlier mark is cleared like that of a recovered node.
       if (afterNanos > 0) {
         observe(course, others(active, node, nowNanos), nowNanos);
       }

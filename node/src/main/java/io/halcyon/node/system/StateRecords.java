@@ -34,7 +34,7 @@ public record StateRecords(ClusterState state, ClusterState snapshot) {
   /// At 5,000 shards, heads and snapshots then cost about the same over time.
   private static final int DELTA_BYTES_MAX = 4 << 10;
 
-  /// No protobuf message begins with it.
+  /// No protobuf message begins with this byte.
   private static final ByteString DELTA_MARK = ByteString.copyFrom(new byte[1]);
 
   private static ByteString key(String name) {
@@ -63,7 +63,8 @@ public record StateRecords(ClusterState state, ClusterState snapshot) {
     return DELTA_MARK.concat(delta.toByteString());
   }
 
-  /// A state with duplicate ids or a malformed ring would be read back as another.
+  /// Returns a delta after checking its round trip. A state with duplicate ids or a malformed ring
+  /// would be read back differently.
   private static ClusterDelta verifiedDelta(ClusterState base, ClusterState next) {
     ClusterDelta delta = ClusterDeltas.between(base, next);
     if (!ClusterDeltas.apply(base, delta).equals(next)) {

@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What only the system shard's leader does: registering and activating nodes, granting liveness
-/// leases, declaring nodes down (rule C3). Every grant and every change is committed by Raft before
-/// it is told, so a deposed leader can grant nothing.
+/// The operations of the system shard's leader: registering and activating nodes, granting liveness
+/// leases, and declaring nodes down (rule C3). Raft commits every grant and every change before the
+/// response, so a deposed leader can grant nothing.
 ///
 /// Thread-safe; calls block.
 public final class SystemLeader {
@@ -57,7 +57,7 @@ public final class SystemLeader {
     this.authority = new LeaseAuthority(lease.toNanos(), lease.toNanos() / 10);
   }
 
-  /// This node leads the system shard from now on.
+  /// Called when this node has become the system shard's leader.
   public void gained() {
     long now = clock.physical().monotonicNanos();
     slowNodes.clear();
@@ -73,15 +73,15 @@ public final class SystemLeader {
     return authority.overdue(clock.physical().monotonicNanos());
   }
 
-  /// Declares down every node whose lease has surely run out; called periodically.
+  /// Declares down every node whose liveness lease has certainly expired. Called periodically.
   public void declareDown(Function<Incarnation, Vitality> vitality) {
     Optional<ClusterState> state = shard.applied();
     if (state.isEmpty()) {
       return;
     }
     List<Incarnation> members = members(state.get());
-    // What has expired is judged in one term and must be declared in the same: in a later one the
-    // members may have renewed their leases elsewhere meanwhile.
+    // An expiry must be declared in the term in which it was detected. By a later term, the members
+    // may have renewed their leases at another leader.
     long term = shard.term();
     List<Incarnation> expired =
         authority.expired(members, vitality, clock.physical().monotonicNanos());
@@ -92,8 +92,8 @@ public final class SystemLeader {
     expired.forEach(member -> log.atWarn().addKeyValue("node", member).log("node declared down"));
   }
 
-  /// Marks the nodes that are much slower than the others, and those that no longer are; called
-  /// periodically.
+  /// Marks the nodes that are much slower than the others, and unmarks those that have recovered.
+  /// Called periodically.
   public void judgePace() {
     long now = clock.physical().monotonicNanos();
     ClusterState state = shard.applied().orElse(null);
@@ -141,8 +141,8 @@ public final class SystemLeader {
     return changed ? after.build() : before;
   }
 
-  /// Takes an incarnation out of the members that has given up its lease by itself and serves no
-  /// more: nobody has to wait for it to run out.
+  /// Marks an incarnation as down that has released its lease and stopped serving, so that other
+  /// nodes need not wait for the expiry.
   public LeaveResponse leave(LeaveRequest request) {
     mergeClock(request.getHlc());
     Incarnation leaving =
@@ -152,8 +152,8 @@ public final class SystemLeader {
     return LeaveResponse.getDefaultInstance();
   }
 
-  /// Registers an incarnation as joining; the answer carries the member set as of after that. A
-  /// request without id and incarnation is only given an id.
+  /// Registers an incarnation as joining. The response carries the member set after the
+  /// registration. A request without id and incarnation only gets an id.
   public RegisterResponse register(RegisterRequest request) {
     mergeClock(request.getHlc());
     requireClock(request.getWallMillis());
@@ -205,7 +205,7 @@ public final class SystemLeader {
     long id = at < 0 ? nextId(before) : known.getId();
     long incarnation = Math.max(request.getIncarnation(), known.getIncarnation() + 1);
     if (request.getNodeId() != 0) {
-      // The same incarnation again is a repeated request, if it comes from the same process.
+      // The same incarnation again is a retry, if it comes from the same process.
       boolean repeated =
           request.getIncarnation() == known.getIncarnation()
               && request.getRpcAddress().equals(known.getRpcAddress());
@@ -221,7 +221,7 @@ public final class SystemLeader {
       incarnation = request.getIncarnation();
       if (incarnation == known.getIncarnation()
           && known.getLiveness() == NodeRecord.Liveness.DOWN) {
-        // A number that was declared down never comes back; the state tells the node.
+        // An incarnation that was declared down never returns. The node learns that from the state.
         given[0] = id;
         given[1] = incarnation;
         return before;
@@ -229,8 +229,8 @@ public final class SystemLeader {
     }
     given[0] = id;
     given[1] = incarnation;
-    // From its registration on all answers wait for a member's clock (C2), and a node can tell that
-    // only when it has an id.
+    // Below cluster version 12, all responses wait for a member's clock from its registration on
+    // (C2). A node can send its clock only once it has an id.
     boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
     if (Levels.of(before) >= Levels.PLACEMENT) {
       LabelChanges.check(before, id, request.getLabelsMap());
@@ -254,8 +254,8 @@ public final class SystemLeader {
         : before.toBuilder().setNodes(at, node).build();
   }
 
-  /// Finds the record of a node: by its id, or, for one that has none yet, the place kept for its
-  /// address at bootstrap.
+  /// Returns the index of a node's record: by its id or, for a node without one, the record that
+  /// bootstrap reserved for its address.
   private static int position(ClusterState state, RegisterRequest request) {
     for (int i = 0; i < state.getNodesCount(); i++) {
       NodeRecord node = state.getNodes(i);
@@ -299,17 +299,19 @@ public final class SystemLeader {
     return ActivateResponse.newBuilder().setState(state).setHlc(clock.tick()).build();
   }
 
-  /// Extends a member's lease, once an entry committed after the request proves leadership.
+  /// Extends a member's liveness lease, once an entry committed after the request proves
+  /// leadership.
   ///
-  /// A member whose clock is too far behind refuses the others' timestamps, so their answers would
-  /// wait for it (C2) for as long as it has a lease.
+  /// A member whose clock is too far behind is rejected. It would refuse the other nodes'
+  /// timestamps, so their responses would wait for it (C2) as long as it has a lease.
   public RenewLeaseResponse renew(RenewLeaseRequest request) {
     mergeClock(request.getHlc());
     requireClock(request.getWallMillis());
     Incarnation member = new Incarnation(new NodeId(request.getNodeId()), request.getIncarnation());
     grantorChange.acknowledged(member.node(), request.getGrantorsEpoch());
     if (!authority.leading()) {
-      // Elected but not in office yet, or no longer: that says nothing about the member.
+      // This node is not serving as the leader yet, or no longer. That implies nothing about the
+      // member.
       shard.confirm();
       if (!authority.leading()) {
         throw shard.notLeader();
@@ -327,7 +329,7 @@ public final class SystemLeader {
         .build();
   }
 
-  /// Changes the state by an operator's wish.
+  /// Applies a change to the cluster state; see {@link SystemShard#update}.
   public ClusterState change(UnaryOperator<ClusterState> change) {
     return shard.update(change);
   }
@@ -340,7 +342,7 @@ public final class SystemLeader {
     }
   }
 
-  /// Refuses a node that would take this one's clock to be too far ahead.
+  /// Rejects a node that would consider this node's clock too far ahead.
   private void requireClock(long wallMillis) {
     long behind = clock.physical().millis() - wallMillis;
     if (wallMillis != 0 && behind > clock.config().acceptedLead().toMillis()) {

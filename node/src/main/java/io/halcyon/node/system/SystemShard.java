@@ -31,12 +31,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's state in the system shard's {@link StateRecords}, changed by compare-and-set,
-/// which makes every change of membership, shards or ring atomic and replicated.
+/// Reads and changes the cluster state in the system shard's {@link StateRecords}. Changes use
+/// compare-and-set, so every change of membership, shards or ring is atomic and replicated.
 ///
-/// Reads and writes go through the local replica; writes work on its leader only. They bypass the
-/// floor and the liveness lease, which depend on this record themselves: a change is what Raft
-/// commits, and nobody is told of it before.
+/// Reads and writes go through the local replica; writes succeed only on the leader. They bypass
+/// the floor and the leases, which themselves depend on this record. A change takes effect when
+/// Raft commits it, and is not exposed before.
 ///
 /// Thread-safe; calls block.
 public final class SystemShard {
@@ -45,7 +45,7 @@ public final class SystemShard {
   private static final int TIMEOUT_SECONDS = 5;
   private static final int TOGETHER_MILLIS = 5;
 
-  /// @param timestamp of the head record
+  /// @param timestamp the timestamp of the head record
   private record Stored(long timestamp, StateRecords records) {}
 
   private final Replica replica;
@@ -53,9 +53,9 @@ public final class SystemShard {
   private final AtomicLong sequence = new AtomicLong();
   private final java.util.function.LongSupplier nowMillis;
   private final Object sharing = new Object();
-  // A confirmation that is yet to be proposed; guarded by sharing.
+  // The shared confirmation that has not been proposed yet. Guarded by `sharing`.
   private @Nullable CompletableFuture<Boolean> joinable;
-  // A record that was there once never goes away.
+  // Cached, because the record is never deleted once it exists.
   private volatile boolean seeded;
   // The records last decoded; most reads find them unchanged.
   private volatile Stored cached = new Stored(0, StateRecords.NONE);
@@ -97,7 +97,7 @@ public final class SystemShard {
     return snapshot == null ? List.of() : List.of(ByteString.copyFrom(snapshot.value()));
   }
 
-  /// Writes the first state, unless there is one.
+  /// Writes the initial state, unless a state exists.
   public void seed(ClusterState initial) {
     if (!seeded) {
       if (applied().isEmpty()) {
@@ -124,7 +124,7 @@ public final class SystemShard {
     return replica.leaderTerm();
   }
 
-  /// The same, but only while this replica leads in `term`; 0 for any term.
+  /// Like {@link #update}, but only while this replica leads in `term`; 0 for any term.
   public ClusterState updateIn(long term, UnaryOperator<ClusterState> change) {
     for (int i = 0; i < TRIES; i++) {
       Stored stored = stored().orElse(null);
@@ -153,8 +153,9 @@ public final class SystemShard {
     await(replica.own().confirm());
   }
 
-  /// The same a few milliseconds later, by one entry for all who ask meanwhile: nodes renew their
-  /// leases at the same time, and an entry costs as much for one as for all.
+  /// Like {@link #confirm}, but waits a few milliseconds and shares one entry among all callers in
+  /// that time. Nodes renew their leases simultaneously, and an entry costs the same for one caller
+  /// as for all.
   void confirmTogether() {
     CompletableFuture<Boolean> shared;
     boolean first;
@@ -170,7 +171,7 @@ public final class SystemShard {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      // Whoever has joined asked before the entry is proposed; whoever comes now needs another.
+      // Every caller so far arrived before the entry is proposed. Later callers need another entry.
       synchronized (sharing) {
         joinable = null;
       }
@@ -224,7 +225,7 @@ public final class SystemShard {
     return result.getConditional().getSucceeded();
   }
 
-  /// Returns a moment after which no entry of another leader has arrived; empty if not known.
+  /// Returns a time after which no entry of another leader has arrived; empty if unknown.
   OptionalLong lastArrivalNanos() {
     return replica.lastArrivalNanos();
   }

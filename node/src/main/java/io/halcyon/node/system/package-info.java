@@ -1,4 +1,4 @@
-/// The system shard: the cluster's state as a replicated record, and its leader's duties.
+/// The system shard: the cluster state as a replicated record, and the operations of its leader.
 @NullMarked
 package io.halcyon.node.system;
 

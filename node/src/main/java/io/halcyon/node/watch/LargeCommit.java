@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Reads the changes of one timestamp that no page can hold, in key order. Owned by a watch's
-/// drive.
+/// Reads, in key order, the changes of one timestamp that exceed a page. Owned by the watch's send
+/// loop.
 final class LargeCommit {
   private static final int SLICE_KEYS = 10_000;
 

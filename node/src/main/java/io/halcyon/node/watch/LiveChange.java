@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A change that was applied. It is kept and counted once, however many watches have yet to tell
-/// it. Thread-safe.
+/// An applied change. It is buffered and counted once, however many watches have yet to send it.
+/// Thread-safe.
 final class LiveChange {
-  /// Bytes of the changes that the watches of a node keep. Thread-safe.
+  /// The total size of the changes that a node's watches buffer. Thread-safe.
   static final class Total {
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
@@ -28,7 +28,7 @@ final class LiveChange {
   final Total total;
   private final AtomicInteger keepers = new AtomicInteger();
 
-  /// @param entry stands at a put or a deletion
+  /// @param entry positioned at a put or a deletion
   LiveChange(EntryReader entry, Total total) {
     boolean deleted = entry.kind() == EffectKind.DELETE;
     byte[] value =

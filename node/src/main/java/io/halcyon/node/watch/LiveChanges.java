@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Changes that were applied lately and have yet to be told. Of too many, for this watch or for the
-/// node, it forgets all: they are in the store, too. Thread-safe: this object's lock guards all.
+/// Buffers a watch's recently applied changes until they are sent. If the watch's or the node's
+/// limit is exceeded, the buffer is discarded, and the watch reads the changes from the store.
+/// Thread-safe: this object's lock guards all state.
 final class LiveChanges {
   /// A page ends with the timestamp in which it reaches this size.
   static final int PAGE_BYTES = 1 << 20;
@@ -18,25 +19,25 @@ final class LiveChanges {
   private static final int COUNT_MAX = 10_000;
   private static final int BYTES_MAX = 8 << 20;
 
-  // Transactions become visible in another order than they took place.
+  // A priority queue, because transactions are not applied in timestamp order.
   private final PriorityQueue<LiveChange> queue =
       new PriorityQueue<>(Comparator.comparing(live -> live.change, WatchedKeys.ORDER));
 
   private long bytes;
 
-  // Every change above it is in the queue.
+  // Every change above this timestamp is in the queue.
   private long from;
 
   synchronized void beginAbove(long timestamp) {
     from = Math.max(from, timestamp);
   }
 
-  /// Returns the timestamp above which every change is here.
+  /// Returns the timestamp above which every change is buffered.
   synchronized long from() {
     return from;
   }
 
-  /// Returns how many bytes it keeps.
+  /// Returns the buffered bytes.
   synchronized long bytes() {
     return bytes;
   }
@@ -55,7 +56,7 @@ final class LiveChanges {
     }
   }
 
-  /// Keeps nothing any more.
+  /// Discards the buffer and accepts no more changes.
   void close() {
     forgetUpTo(Long.MAX_VALUE);
   }
@@ -70,10 +71,11 @@ final class LiveChanges {
     bytes = 0;
   }
 
-  /// Takes a page of the changes up to a timestamp; null if some have been forgotten meanwhile.
+  /// Removes and returns a page of the changes up to a timestamp; null if some were discarded
+  /// meanwhile.
   ///
-  /// @param since what {@link #from} was
-  /// @param after what lies at or below it has been told
+  /// @param since the earlier result of {@link #from}
+  /// @param after changes at or below this timestamp have been sent
   synchronized @Nullable ChangePage take(long since, long after, long upTo) {
     if (from != since) {
       return null;

@@ -6,8 +6,8 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import org.jspecify.annotations.Nullable;
 
-/// The room for the page that one watch is telling: watches of large changes take turns. Owned by
-/// the watch's drive; {@link #close} by anyone.
+/// The memory reservation for the page that one watch is sending. Watches with large pages queue
+/// for the pool. Owned by the watch's send loop; any thread may call {@link #close}.
 final class PageRoom {
   private final Share share;
   private final PhysicalClock clock;
@@ -18,10 +18,10 @@ final class PageRoom {
     this.clock = clock;
   }
 
-  /// Takes room for the next page in place of the last.
+  /// Reserves memory for the next page, in place of the last.
   ///
-  /// @param bytes about what it will have
-  /// @param later if there is none, called when it is time to ask again
+  /// @param bytes the page's estimated size
+  /// @param later if the reservation fails, called when the caller should retry
   boolean take(long bytes, Runnable later) {
     if (waiting) {
       return false;
@@ -41,7 +41,7 @@ final class PageRoom {
     return false;
   }
 
-  /// Holds what a page has turned out to have.
+  /// Adjusts the reservation to a page's actual size.
   void read(@Nullable ChangePage page) {
     long bytes = page == null ? 0 : page.changes().stream().mapToLong(LiveChange::size).sum();
     share.reuse();
@@ -51,12 +51,12 @@ final class PageRoom {
     share.giveBack(0);
   }
 
-  /// The receiver has taken a message.
+  /// Records that the receiver has accepted a message.
   void sent() {
     share.moved();
   }
 
-  /// A drive has ended, with all of its page told.
+  /// Called when the send loop ends after sending its whole page.
   void idle() {
     if (!waiting) {
       share.moved();
@@ -64,7 +64,7 @@ final class PageRoom {
     }
   }
 
-  /// A drive has ended, because the receiver takes no more of its page.
+  /// Called when the send loop ends because the receiver accepts no more of its page.
   void stalled(Runnable evict) {
     share.stalled(evict);
   }

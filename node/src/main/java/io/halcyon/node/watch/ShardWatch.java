@@ -17,18 +17,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// One watch of some ranges of one shard: every change with a timestamp in (after, resolved], in
-/// order, each once.
+/// One watch on some ranges of one shard. It sends every change with a timestamp in (after,
+/// resolved], in order and exactly once.
 ///
-/// Live changes are queued as they are applied. What is older than the queue (at the beginning, or
-/// after the queue overflowed because the receiver is slow) is read from the store's history. A
-/// change is sent once the shard's resolved timestamp has passed it: then nothing below it can
-/// appear any more, and the floor lets it be shown (C2).
+/// Live changes are queued as they are applied. Older changes are read from the store's MVCC
+/// history: at the start, and after a slow receiver has made the queue overflow. A change is sent
+/// once the shard's resolved timestamp has passed it. Nothing below it can then appear any more,
+/// and the floor allows exposing it (C2).
 ///
-/// The changes of one timestamp may be more than a message holds. They come in the order of their
-/// keys, and all but the last message of them say that the timestamp is not resolved yet.
+/// The changes of one timestamp may exceed one message. They are then sent in key order, and only
+/// the last message reports the timestamp as resolved.
 ///
-/// Driven by one thread at a time; what the apply thread calls only queues.
+/// The send loop runs on one thread at a time. The apply thread only queues changes.
 public final class ShardWatch {
   // A message ends with the change in which it reaches this size.
   private static final int MESSAGE_BYTES = 1 << 20;
@@ -45,15 +45,15 @@ public final class ShardWatch {
   private final PageRoom room;
   // The greatest timestamp of the entry that is being applied; owned by the apply thread.
   private long lastApplied;
-  // What is being sent, and how much of it was; owned by the drive.
+  // The page being sent, and the number of its changes sent so far. Owned by the send loop.
   private @Nullable ChangePage page;
   private int told;
   private @Nullable LargeCommit large;
-  // Everything at or below it was sent; owned by the drive.
+  // Everything at or below this timestamp was sent. Owned by the send loop.
   private long sent;
-  // The term that it began in; written before `begun`.
+  // The term in which the watch began; written before `begun`.
   private long term;
-  // Whether `sent` has yet to be put below the transactions under way.
+  // Whether `sent` has yet to be lowered below the transactions in progress.
   private volatile boolean fromNow;
   private volatile boolean begun;
   private volatile boolean ended;
@@ -76,7 +76,7 @@ public final class ShardWatch {
     this.background = background;
   }
 
-  /// Begins; the watch is registered for live changes already.
+  /// Starts the watch, which must already be registered for live changes.
   void begin(long afterTimestamp) {
     try {
       term = replica.servingTerm();
@@ -112,7 +112,7 @@ public final class ShardWatch {
     lastApplied = Math.max(lastApplied, change.change.timestamp());
   }
 
-  /// Keys from `first` to `last` were loaded; they are read from the store.
+  /// Records that keys from `first` to `last` were bulk loaded. They are read from the store.
   void loaded(byte[] first, byte[] last, long timestamp) {
     if (watched.overlap(first, last)) {
       live.forgetUpTo(timestamp);
@@ -120,7 +120,7 @@ public final class ShardWatch {
     }
   }
 
-  /// All changes of an entry have been {@link #applied}.
+  /// Called after all changes of an entry were passed to {@link #applied}.
   void entryApplied() {
     if (lastApplied > 0) {
       floor.whenPassed(lastApplied, this::drive);
@@ -128,14 +128,14 @@ public final class ShardWatch {
     }
   }
 
-  /// As {@link #drive}, if there is a change that has yet to be told, or where it begins.
+  /// Like {@link #drive}, but only if a change is unsent or the start timestamp is undecided.
   void driveIfWaiting() {
     if (fromNow || live.bytes() > 0) {
       drive();
     }
   }
 
-  /// Sends what may be sent, on a background thread.
+  /// Schedules the send loop on a background thread.
   void drive() {
     if (begun && !ended && drives.getAndIncrement() == 0) {
       background.execute(this::run);
@@ -162,7 +162,7 @@ public final class ShardWatch {
   private void advance() {
     long session = lease.session();
     long resolved = replica.resolved(spans);
-    // In another term the queue may lack what a checkpoint brought in between.
+    // In another term, the queue may lack changes that arrived in a checkpoint meanwhile.
     if (resolved < 0 || replica.servingTerm() != term) {
       fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
       return;
@@ -171,7 +171,7 @@ public final class ShardWatch {
       return;
     }
     if (fromNow) {
-      // What is written from now on lies above what is stored, but for transactions.
+      // Future writes are above all stored versions, except those of transactions in progress.
       sent = Math.min(sent, Math.max(resolved, replica.completeUpTo(spans)));
       fromNow = false;
     }
@@ -188,7 +188,8 @@ public final class ShardWatch {
         continue;
       }
       WatchResponse message = message(current);
-      // After all was read: if the shard owned the same then, it did at the resolved timestamp.
+      // Checked after all reads: if the ownership is unchanged now, it was at the resolved
+      // timestamp too.
       Failure moved = replica.rangeRefusal(watched.epoch());
       if (moved != null) {
         fail(moved);
@@ -220,7 +221,7 @@ public final class ShardWatch {
             "the watch was canceled to free memory because its client stopped reading"));
   }
 
-  /// Returns the next changes; null if the live ones have been forgotten meanwhile.
+  /// Returns the next changes; null if the live changes were discarded meanwhile.
   private @Nullable ChangePage read(long resolved) {
     long from = live.from();
     if (sent >= from) {
@@ -233,12 +234,12 @@ public final class ShardWatch {
     if (stored.nextTooLarge()) {
       large = new LargeCommit(watched, stored.completeThrough() + 1);
     }
-    // What tokens that have moved away, or are on their way here, have left is told elsewhere.
+    // Another shard sends the changes of tokens that have moved away or are still moving here.
     List<Change> own = stored.changes().stream().filter(c -> replica.owns(c.key())).toList();
     return new ChangePage(own, stored.completeThrough());
   }
 
-  /// Returns the next message of a page: all that is left of it, or as much as fits.
+  /// Returns the next message of a page: all its remaining changes, or as many as fit.
   private WatchResponse message(ChangePage current) {
     List<Change> changes = current.changes();
     WatchResponse.Builder message = WatchResponse.newBuilder();
@@ -258,7 +259,8 @@ public final class ShardWatch {
     return message.setResolvedTimestamp(through).build();
   }
 
-  /// Returns a change as it is told; null if it has changed nothing, as far as that is asked.
+  /// Converts a change to an event. Returns null for the deletion of an absent key, if the watch
+  /// includes replaced values.
   private @Nullable WatchEvent event(Change change) {
     WatchEvent.Builder event =
         WatchEvent.newBuilder()

@@ -3,13 +3,14 @@ package io.halcyon.node.watch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.WatchResponse;
 
-/// Where a watch's changes go. Calls come on background threads; but for {@link #fail}, one at a
-/// time.
+/// Receives a watch's changes. Called on background threads; one call at a time, except for {@link
+/// #fail}.
 public interface WatchSink {
   /// Returns whether another message may be sent without piling up.
   boolean ready();
 
-  /// Names what is to be called when it is {@link #ready} again; once, before all else.
+  /// Sets the callback for when the sink becomes {@link #ready} again. Called once, before any
+  /// other method.
   void whenReady(Runnable then);
 
   void send(WatchResponse message);

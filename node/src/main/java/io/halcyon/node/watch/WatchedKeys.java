@@ -13,23 +13,24 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a watch is of.
+/// The keys and options of a watch.
 ///
-/// @param ranges of stored keys; none overlaps another
-/// @param epoch with which what the shard owns has changed last, as far as the watcher knows; the
-///   watch ends when it changes again
-/// @param replaced whether each change comes with the value that it has replaced; deletions that
-///   have replaced nothing are left out then
+/// @param ranges disjoint ranges of stored keys
+/// @param epoch the epoch of the shard's last ownership change, as the watcher knows it; the watch
+///     ends at the next change
+/// @param replaced whether each change includes the value that it replaced; deletions of absent
+///     keys are then omitted
 public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
-  /// The order in which changes are told.
+  /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
       Comparator.comparingLong(Change::timestamp)
           .thenComparing(Change::key, Arrays::compareUnsigned);
 
-  /// Bytes of a page from the store, at most, but for the rest of its last timestamp.
+  /// The size limit of a page from the store. A page exceeds it only to complete its last
+  /// timestamp.
   static final long PAGE_BYTES = 8 << 20;
 
-  // Each page costs a walk over the ranges.
+  // The number of changes per page. Each page costs a scan of the ranges.
   private static final int PAGE = 10_000;
 
   /// @param start inclusive stored key
@@ -51,7 +52,7 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
         List.of(new Range(key, Arrays.copyOf(key, key.length + 1))), epoch, false);
   }
 
-  /// Returns a watch of all stored keys that begin with one of some prefixes.
+  /// Returns a watch of all stored keys that begin with one of the prefixes.
   public static WatchedKeys prefixes(List<byte[]> prefixes, long epoch, boolean replaced) {
     return new WatchedKeys(
         prefixes.stream().map(prefix -> new Range(prefix, StoredKey.prefixEnd(prefix))).toList(),
@@ -85,7 +86,8 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
 
   /// Returns the first changes after a timestamp, from the store.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if they have been collected
+  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if they have been garbage
+  ///     collected
   ChangePage stored(ShardStore store, long after, long upTo) {
     int limit = Math.max(1, PAGE / ranges.size());
     List<Change> changes = new ArrayList<>();
@@ -103,7 +105,7 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
     return new ChangePage(changes, through, tooLarge == through + 1);
   }
 
-  /// Returns the timestamp with which changes fill a page.
+  /// Returns the timestamp at which the changes fill a page.
   private static long fitting(List<Change> inOrder) {
     long bytes = 0;
     for (Change change : inOrder) {

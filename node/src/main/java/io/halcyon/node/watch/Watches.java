@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The watches of a node's shards: hands applied entries to those that care, and drives them when
-/// the floor lets changes be shown.
+/// Manages the watches on a node's shards: passes applied entries to the interested watches, and
+/// schedules their send loops when the floor allows exposing changes.
 ///
 /// Thread-safe.
 public final class Watches {
@@ -34,7 +34,8 @@ public final class Watches {
   private final LiveChange.Total live;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
-  /// @param room for the pages that are being told; changes that wait get half as much again
+  /// @param room the memory pool for pages that are being sent; buffered changes may use half its
+  ///     size in addition
   public Watches(Executor background, Room room, PhysicalClock clock) {
     this.background = background;
     this.room = room;
@@ -42,10 +43,10 @@ public final class Watches {
     this.live = new LiveChange.Total(room.bytesMax() / 2);
   }
 
-  /// Begins a watch at the shard's leader.
+  /// Starts a watch at the shard's leader.
   ///
-  /// @param afterTimestamp only later changes; 0 for those after now
-  /// @return ends the watch
+  /// @param afterTimestamp only later changes are sent; 0 for changes from now on
+  /// @return a task that cancels the watch
   public Runnable watch(
       Replica replica,
       Serving.Lease lease,
@@ -73,7 +74,7 @@ public final class Watches {
     };
   }
 
-  /// Takes in an applied entry; called on the shard's apply thread.
+  /// Handles an applied entry. Called on the shard's apply thread.
   public void applied(ShardId shard, EntryReader entry) {
     List<ShardWatch> watches = byShard.get(shard);
     if (watches == null || watches.isEmpty()) {
@@ -123,13 +124,13 @@ public final class Watches {
     }
   }
 
-  /// Drives the watches from now on, until the timer ends. Without any it hardly wakes.
+  /// Polls the watches until the timer shuts down. Without watches, it polls less often.
   public void driveBy(ScheduledExecutorService timer) {
     driveBy(timer, 0);
   }
 
-  /// Nobody says when a shard's resolved timestamp has passed the changes that a watch holds back,
-  /// so those are looked at between the ticks.
+  /// Polls once and schedules the next poll. No event signals that a shard's resolved timestamp has
+  /// passed a watch's buffered changes, so such watches are also polled between ticks.
   private void driveBy(ScheduledExecutorService timer, long sinceTickMillis) {
     long wait = byShard.values().stream().allMatch(List::isEmpty) ? TICK_MILLIS : HURRY_MILLIS;
     long since = sinceTickMillis + wait >= TICK_MILLIS ? 0 : sinceTickMillis + wait;
@@ -141,7 +142,7 @@ public final class Watches {
     }
   }
 
-  /// Drives every watch, so that it reports progress when nothing changes.
+  /// Schedules every watch, so that it reports progress even without changes.
   void tick() {
     byShard.values().forEach(watches -> watches.forEach(ShardWatch::drive));
   }

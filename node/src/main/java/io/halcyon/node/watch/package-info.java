@@ -1,4 +1,4 @@
-/// Changes of one shard in timestamp order, from the store and then live.
+/// Streams the changes of one shard in timestamp order, first from the store and then live.
 @NullMarked
 package io.halcyon.node.watch;
 
