@@ -36,7 +36,7 @@ public record ListenConfig(
     }
   }
 
-  /// Returns what tells people which machine this is: its name, if all its addresses are bound.
+  /// Returns the host to show to users: the machine's name if the wildcard address is bound.
   String shownHost() {
     try {
       return InetAddress.getByName(host).isAnyLocalAddress()

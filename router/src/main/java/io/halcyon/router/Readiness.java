@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Whether a router should get requests: it has a ring, reaches a node, and has a sound clock. The
-/// watch of its clock asks every node once a second, so it also tells whether any answers.
+/// Decides whether the router should receive requests: it must have a ring, reach a node, and have
+/// a healthy clock. The clock watch polls every node once a second, so it also shows whether any
+/// node responds.
 ///
 /// Thread-safe.
 final class Readiness implements ClockWatch.Host, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Readiness.class);
 
-  /// Long enough for two questions in a row to time out.
+  /// Long enough for two consecutive clock polls to time out.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(4);
 
   private final ClusterView view;
@@ -48,7 +49,7 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
     begun.start();
   }
 
-  /// Keeps the gRPC health service up to date from now on.
+  /// Registers the callback that keeps the gRPC health service up to date.
   synchronized void tell(Consumer<Boolean> serving) {
     health = serving;
     publish();

@@ -207,7 +207,8 @@ public final class Router implements AutoCloseable {
             metrics.transactions());
     transactions.traceWith(tracing);
     dispatcher.unblockBy(new Obstacles(transactions));
-    // When the server is closed: intents and locks of what was under way are still cleaned up.
+    // Runs after the server has closed, so that in-flight transactions can still clean up their
+    // intents and locks.
     closers.push(() -> transactions.awaitEnd(config.closeGrace()));
     OneShots oneShots = new OneShots(transactions);
     KvFront front =
@@ -257,7 +258,8 @@ public final class Router implements AutoCloseable {
       closers.push(access.begin(loops.next()));
     }
     LoopTimeouts timeouts = new LoopTimeouts(loops.next());
-    // Whoever gets a notification tells his own by this number: routers must not number alike.
+    // A listener recognizes its own notifications by this number, so routers must not assign the
+    // same numbers.
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
@@ -347,7 +349,8 @@ public final class Router implements AutoCloseable {
             clock),
         tls,
         access);
-    // First to go: a session that waits for its job would be waited for in vain.
+    // Closed first: otherwise shutdown would wait out the grace period for a session that waits for
+    // its job.
     engine.jobs().start();
     closers.push(engine.jobs()::close);
     closers.push(engine::releaseCatalogLease);
@@ -459,7 +462,7 @@ public final class Router implements AutoCloseable {
     }
     HttpEndpoints http =
         pages.start(new InetSocketAddress(config.listen().host(), config.listen().httpPort()));
-    // Last to go: /healthz answers while operations under way are being finished.
+    // Closed last: /healthz responds while in-flight operations finish.
     closers.addLast(http::close);
     httpPort = http.port();
     if (tls != null && config.console().httpsPort() != 0) {
@@ -486,7 +489,7 @@ public final class Router implements AutoCloseable {
             warming == null || warming.isOver() ? Optional.empty() : Optional.of("warming up"));
   }
 
-  /// Returns whether the router can route, has a sound clock, and is not warming up.
+  /// Returns whether the router can route, has a healthy clock, and is not warming up.
   public boolean ready() {
     return problem().isEmpty();
   }
@@ -520,18 +523,18 @@ public final class Router implements AutoCloseable {
     return new HostPort(config.listen().host(), postgresPort).toString();
   }
 
-  /// Returns what an operator can have done.
+  /// Returns the administrative operations.
   public ClusterAdmin admin() {
     return Objects.requireNonNull(admin);
   }
 
-  /// Returns what runs SQL, without a protocol or a check of users before it.
+  /// Returns the SQL engine itself, with no wire protocol or authentication in front of it.
   public SqlEngine sqlEngine() {
     return Objects.requireNonNull(sqlServices).engine();
   }
 
-  /// Has SQL [warmed up][WarmUp], and is not ready before. Worth it once in a process; does not
-  /// block.
+  /// Starts the SQL [warm-up][WarmUp]; the router is not ready until it ends. Useful only once per
+  /// process. Does not block.
   public Router warmedUp() {
     WarmUp begun =
         WarmUp.begin(Objects.requireNonNull(sqlServices), Objects.requireNonNull(sqlStorage), view);
@@ -549,8 +552,9 @@ public final class Router implements AutoCloseable {
     return view;
   }
 
-  /// Drains and stops: not ready any more, watches end, operations under way are finished within
-  /// the grace, then everything is closed. Blocks; not to be called from an event loop.
+  /// Drains and stops the router: it reports not ready, ends its watches, lets in-flight operations
+  /// finish within the grace period, and closes everything. Blocks; must not be called from an
+  /// event loop.
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

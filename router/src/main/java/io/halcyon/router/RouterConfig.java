@@ -124,7 +124,7 @@ public record RouterConfig(
     }
   }
 
-  /// Makes settings without labels and traces.
+  /// Creates settings without labels and tracing.
   public RouterConfig(
       ListenConfig listen,
       TlsConfig tls,
@@ -162,7 +162,7 @@ public record RouterConfig(
         TRACE_SAMPLE_RATIO_DEFAULT);
   }
 
-  /// Makes settings with the default age of connections.
+  /// Creates settings with the default maximum connection age.
   public RouterConfig(
       ListenConfig listen,
       TlsConfig tls,
@@ -196,7 +196,7 @@ public record RouterConfig(
         CONNECTION_AGE_DEFAULT);
   }
 
-  /// Returns the same settings with another age of connections.
+  /// Returns a copy with the given maximum connection age.
   public RouterConfig withConnectionAgeMax(Duration age) {
     return new RouterConfig(
         listen,
@@ -219,7 +219,7 @@ public record RouterConfig(
         traceSampleRatio);
   }
 
-  /// Returns the same settings with other labels.
+  /// Returns a copy with the given labels.
   public RouterConfig withLabels(Map<String, String> others) {
     return new RouterConfig(
         listen,
@@ -242,32 +242,32 @@ public record RouterConfig(
         traceSampleRatio);
   }
 
-  /// Returns the same settings with other contacts.
+  /// Returns a copy with the given contacts.
   public RouterConfig withContacts(List<String> addresses) {
     return with(listen, tls, addresses, sql, postgres, console);
   }
 
-  /// Returns the same settings with another TLS.
+  /// Returns a copy with the given TLS settings.
   public RouterConfig withTls(TlsConfig protection) {
     return with(listen, protection, contacts, sql, postgres, console);
   }
 
-  /// Returns the same settings with others of the PostgreSQL protocol.
+  /// Returns a copy with the given PostgreSQL protocol settings.
   public RouterConfig withPostgres(PostgresConfig others) {
     return with(listen, tls, contacts, sql, others, console);
   }
 
-  /// Returns the same settings with others of SQL.
+  /// Returns a copy with the given SQL settings.
   public RouterConfig withSql(SqlConfig others) {
     return with(listen, tls, contacts, others, postgres, console);
   }
 
-  /// Returns the same settings, listening elsewhere.
+  /// Returns a copy with the given listen addresses.
   public RouterConfig withListen(ListenConfig elsewhere) {
     return with(elsewhere, tls, contacts, sql, postgres, console);
   }
 
-  /// Returns the same settings with others of the console.
+  /// Returns a copy with the given console settings.
   public RouterConfig withConsole(ConsoleConfig others) {
     return with(listen, tls, contacts, sql, postgres, others);
   }

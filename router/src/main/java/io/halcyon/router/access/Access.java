@@ -35,17 +35,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides who may log in and what for, by the roles in the catalog. Without TLS everybody is
-/// believed, as nobody could prove anything.
+/// Authenticates and authorizes clients by the roles in the catalog. Without TLS every client is
+/// trusted, because none could prove its identity.
 ///
-/// The roles are read again and again ({@link #begin}). While that fails, what was read last
-/// counts: those who were let in go on, whatever has happened to the catalog.
+/// The roles are reloaded periodically ({@link #begin}). While reloading fails, the cached roles
+/// apply, so admitted clients keep working whatever has happened to the catalog.
 ///
 /// Methods may block. Thread-safe.
 public final class Access {
   private static final Logger log = LoggerFactory.getLogger(Access.class);
 
-  /// A password is wrong, or there is none: nobody learns which.
+  /// The password is wrong, or the role has none. The client does not learn which.
   public static final String INVALID_PASSWORD = "28P01";
 
   private static final Duration ROLES_EVERY = Duration.ofSeconds(1);
@@ -69,22 +69,22 @@ public final class Access {
   @GuardedBy("reading")
   private @Nullable Failed failed;
 
-  /// A password that was right: checking one again takes milliseconds.
+  /// A cached password that has been verified. A full verification takes milliseconds.
   private record Known(String verifier, ByteBuffer digest) {}
 
-  /// The roles, and what those who use keys may do with them.
+  /// The cached roles, and the key privileges of the users that have accessed keys.
   private record Seen(CatalogSnapshot catalog, long atNanos, Map<String, KeyRights> keys) {
     KeyRights keys(Caller caller) {
       return keys.computeIfAbsent(caller.name(), name -> Authority.of(catalog, name).keys());
     }
   }
 
-  /// A reading that has failed.
+  /// A failed attempt to load the roles.
   private record Failed(Failure why, long atNanos) {}
 
-  /// @param catalog reads the catalog as it is now
-  /// @param open whether everybody is believed
-  /// @param audited whether it is written down who uses which tables and keys
+  /// @param catalog reads the current catalog
+  /// @param open whether every client is trusted
+  /// @param audited whether each user's accesses to tables and keys go to the audit log
   public Access(
       Supplier<CatalogSnapshot> catalog, PhysicalClock clock, boolean open, boolean audited) {
     this.catalog = catalog;
@@ -97,10 +97,10 @@ public final class Access {
     return open;
   }
 
-  /// Begins to read the roles once a second, so that changed rights soon count for those who are
-  /// connected, and to write down once a minute what was used, if that is wanted.
+  /// Starts reloading the roles once a second, so that privilege changes soon apply to connected
+  /// clients. If auditing is on, also flushes the audit log once a minute.
   ///
-  /// @return ends it
+  /// @return a task that stops both
   public Runnable begin(ScheduledExecutorService timer) {
     Future<?> roles = every(timer, ROLES_EVERY, this::refresh);
     Future<?> uses = every(timer, TRAIL_EVERY, this::writeTrail);
@@ -121,7 +121,7 @@ public final class Access {
 
   private void refresh() {
     if (!refreshing.compareAndSet(false, true)) {
-      return; // the last reading has yet to end
+      return; // the previous reload is still in progress
     }
     try {
       var _ = now();
@@ -132,14 +132,14 @@ public final class Access {
     }
   }
 
-  /// Returns the roles as they were a moment ago: enough to let somebody in, not to refuse him.
+  /// Returns the cached roles. They are recent enough to grant access, but not to deny it.
   private Seen recent() {
     Seen last = seen;
     return last == null ? now() : last;
   }
 
-  /// Reads the roles as they are now. Whoever waits for another's reading that began after he had
-  /// asked takes its result, or its failure.
+  /// Loads the current roles. A caller that waited for another thread's load shares its result or
+  /// failure, if that load began after this call.
   private Seen now() {
     long asked = clock.monotonicNanos();
     reading.lock();
@@ -169,17 +169,17 @@ public final class Access {
     }
   }
 
-  /// Returns whether a certificate's owner may log in under a name. Nodes and routers hold all data
-  /// anyway, so that their certificates are as good as the first user's.
+  /// Returns whether a certificate with this common name may log in as `user`. Nodes and routers
+  /// can access all data anyway, so their certificates are accepted for the bootstrap superuser.
   public static boolean certifies(String commonName, String user) {
     return commonName.equals(user)
         || (user.equals(RoleDescriptor.FIRST.name()) && Counterpart.isMember(commonName));
   }
 
-  /// Admits a user who has proved who he is.
+  /// Admits an authenticated user.
   ///
-  /// @param from the address of his machine
-  /// @throws SqlError 28000 if there is no such role, or it may not log in
+  /// @param from the client's address
+  /// @throws SqlError 28000 if the role does not exist or may not log in
   public Caller admit(String user, String from) {
     if (mayLogIn(recent().catalog().role(user))) {
       return new Caller(user, true, from);
@@ -205,14 +205,14 @@ public final class Access {
     return new SqlError(state, why);
   }
 
-  /// Returns the failure of a wrong password.
+  /// Returns the error for a wrong password.
   public static SqlError wrongPassword(String user) {
     return refused(
         user, INVALID_PASSWORD, "password authentication failed for user \"%s\"".formatted(user));
   }
 
-  /// Returns what a user's password is checked with now; if he has none, or it has expired,
-  /// something that no password fits, so that nobody learns who there is.
+  /// Returns the current verifier of a user's password. If the user has no password or it has
+  /// expired, returns a verifier that matches nothing, so that clients cannot enumerate users.
   public ScramVerifier verifier(String user) {
     return verifier(user, now().catalog());
   }
@@ -223,12 +223,12 @@ public final class Access {
     return stored == null ? nobodys : ScramVerifier.parse(stored).orElse(nobodys);
   }
 
-  /// Admits a user with his password.
+  /// Authenticates a user by password and admits the user.
   ///
-  /// Releases up to 0.2.0 took an MD5 hash from a dump for the password itself. Such a role is
-  /// refused both with the hash and with the real password, and told how to repair that.
+  /// Releases up to 0.2.0 imported an MD5 hash from a dump as the password itself. Such a role is
+  /// refused with both the hash and the real password, and the error explains the fix.
   ///
-  /// @throws SqlError if it is wrong, or he may not log in
+  /// @throws SqlError if the password is wrong, or the role may not log in
   public Caller admit(Login login, String from) {
     String user = login.user();
     if (PasswordHashes.isHash(login.password())) {
@@ -277,10 +277,10 @@ public final class Access {
     }
   }
 
-  /// Counts a session of a user.
+  /// Counts a session against the role's connection limit.
   ///
-  /// @return to be closed at its end
-  /// @throws SqlError 53300 if he has as many as he may
+  /// @return a handle to close when the session ends
+  /// @throws SqlError 53300 if the role has reached its limit
   public Session enter(Caller caller) {
     String user = caller.name();
     RoleDescriptor role = caller.authenticated() ? recent().catalog().role(user) : null;
@@ -298,7 +298,7 @@ public final class Access {
     return () -> leave(user);
   }
 
-  /// A session that counts.
+  /// One session's slot in its role's connection limit.
   @FunctionalInterface
   public interface Session extends AutoCloseable {
     @Override
@@ -309,9 +309,9 @@ public final class Access {
     sessions.computeIfPresent(user, (_, count) -> count == 1 ? null : count - 1);
   }
 
-  /// Requires that a caller may do what a request is about.
+  /// Checks that a caller is authorized for a category of requests.
   ///
-  /// @throws SqlError 42501 if he may not
+  /// @throws SqlError 42501 if the caller is not
   public void require(Caller caller, Area area) {
     if (!may(caller, area, recent()) && !may(caller, area, now())) {
       throw new SqlError(
@@ -331,18 +331,18 @@ public final class Access {
     };
   }
 
-  /// Returns what judges a caller's uses of keys.
+  /// Returns the guard that authorizes a caller's key accesses.
   public KeyGuard guard(Caller caller) {
     return open ? KeyGuard.OPEN : new KeyGuard(this, caller);
   }
 
-  /// Returns what watches over a caller's use of tables and keys.
+  /// Returns the audit and quota hook for a caller's accesses to tables and keys.
   public Oversight oversight(Caller caller) {
     return oversight(caller, DatabaseDescriptor.FIRST);
   }
 
-  /// Returns what watches over a caller's work in a database. What is in another than the first is
-  /// written down with its name in front.
+  /// Returns the audit and quota hook for a caller in a database. Objects outside the default
+  /// database are logged with the database name as a prefix.
   public Oversight oversight(Caller caller, DatabaseDescriptor database) {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
     if (open) {
@@ -374,9 +374,9 @@ public final class Access {
     }
   }
 
-  /// Counts a request of a caller.
+  /// Counts a request against the role's rate limit.
   ///
-  /// @return why he has to wait; null if he has not
+  /// @return the failure if the limit is exceeded, otherwise null
   @Nullable Failure early(Caller caller) {
     RoleDescriptor role = recent().catalog().role(caller.name());
     if (role == null || role.requests() == 0 || role.is(Attribute.SUPERUSER)) {
@@ -397,8 +397,8 @@ public final class Access {
     }
   }
 
-  /// Returns which keys a caller may use, as of a moment ago. Blocks only before the roles were
-  /// read for the first time, which is before anybody is let in.
+  /// Returns a caller's key privileges from the cached roles. Blocks only until the roles are first
+  /// loaded, which happens before any client is admitted.
   KeyRights keys(Caller caller) {
     return recent().keys(caller);
   }

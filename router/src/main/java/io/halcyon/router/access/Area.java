@@ -1,11 +1,12 @@
 package io.halcyon.router.access;
 
-/// What a request is about.
+/// The category of a request, which determines the privileges that it needs.
 public enum Area {
-  /// Statements and change feeds, which are judged one by one.
+  /// SQL statements and change feeds, which are authorized individually.
   SQL,
-  /// Keys and values: for those who may use any, which are then judged one by one.
+  /// The key-value API. Open to roles with any key privilege; each access is then authorized
+  /// individually.
   KEY_VALUE,
-  /// The cluster, everybody's transactions, backups: for superusers.
+  /// Cluster administration, other users' transactions, and backups. Superusers only.
   ADMINISTRATION
 }

@@ -6,16 +6,17 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes down who has used what, with the logger `halcyon.audit`: a line for each user, machine,
-/// operation, object and result, with how often, as often as {@link #write} is called. So nothing
-/// is left out, and yet the volume does not grow with the load. Thread-safe.
+/// Writes the audit log of data accesses to the logger `halcyon.audit`. Each call of {@link #write}
+/// logs one line with a count for each combination of user, address, operation, object and result.
+/// No access is omitted, yet the volume does not grow with the load. Thread-safe.
 final class AuditTrail {
   private static final Logger log = LoggerFactory.getLogger("halcyon.audit");
 
-  /// Different uses that are told apart between two writes; the others are counted by user.
+  /// Maximum number of distinct entries between two flushes. Further accesses are counted only by
+  /// user.
   private static final int USES_MAX = 10_000;
 
-  /// @param from the address of the user's machine
+  /// @param from the client's address
   record Use(String user, String from, String operation, String object, boolean allowed) {}
 
   @GuardedBy("this")
@@ -30,14 +31,14 @@ final class AuditTrail {
     }
   }
 
-  /// Returns what was used since the last time, and how often.
+  /// Returns the access counts since the previous call, and resets them.
   synchronized Map<Use, Long> take() {
     Map<Use, Long> taken = uses;
     uses = new HashMap<>();
     return taken;
   }
 
-  /// Writes what was used since the last time.
+  /// Logs the accesses since the previous call.
   void write() {
     take()
         .forEach((use, count) ->

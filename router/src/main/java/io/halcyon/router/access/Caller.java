@@ -1,11 +1,12 @@
 package io.halcyon.router.access;
 
-/// Whose request is served.
+/// The user on whose behalf a request is served.
 ///
-/// @param authenticated whether he has proved who he is; else the name is empty or what he says
-/// @param from the address of his machine; empty if it is not known
+/// @param authenticated whether the identity is verified; if not, the name is empty or only claimed
+///     by the client
+/// @param from the client's address; empty if unknown
 public record Caller(String name, boolean authenticated, String from) {
-  /// Somebody whom nobody has asked.
+  /// The anonymous, unauthenticated caller.
   public static final Caller ANYBODY = new Caller("", false, "");
 
   /// Returns ` by NAME from ADDRESS` for a message, without the parts that are not known.

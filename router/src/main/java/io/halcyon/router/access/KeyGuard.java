@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Judges what one caller does with keys, by his rights as they were a moment ago; before he is
-/// refused, by those of now. Thread-safe; never blocks.
+/// Authorizes one caller's key accesses against cached privileges. Before denying an access, it
+/// checks again against the current privileges. Thread-safe; never blocks.
 public final class KeyGuard {
-  /// Allows everything: nobody was asked who he is.
+  /// Allows everything; used when authentication is off.
   public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANYBODY);
 
   private final @Nullable Access access;
@@ -27,21 +27,21 @@ public final class KeyGuard {
     this.role = RequestBinding.role(caller.name());
   }
 
-  /// Returns the caller's role as request ids are bound to it.
+  /// Returns the caller's role in the form that request ids are bound to.
   public long role() {
     return role;
   }
 
-  /// Counts a request.
+  /// Counts a request against the role's rate limit.
   ///
-  /// @return why the caller has to wait before it is served; null if he has not
+  /// @return the failure if the limit is exceeded, otherwise null
   public @Nullable Failure early() {
     return access == null ? null : access.early(caller);
   }
 
-  /// Returns what of a request is not allowed, as far as is known here.
+  /// Returns the accesses of a request that the cached privileges do not allow.
   ///
-  /// @param uses made only if somebody wants to know, or may not do everything
+  /// @param uses called only if auditing is on or the caller's privileges are restricted
   public List<KeyUse> refused(Supplier<List<KeyUse>> uses) {
     if (access == null) {
       return List.of();
@@ -67,9 +67,9 @@ public final class KeyGuard {
     }
   }
 
-  /// Looks again at what {@link #refused} has returned.
+  /// Checks the accesses that {@link #refused} returned against the current privileges.
   ///
-  /// @param answer called later, on a thread that may not be kept: with why it is refused, or null
+  /// @param answer called later with the failure, or with null if all are allowed; must not block
   public void lookAgain(List<KeyUse> refused, Consumer<@Nullable Failure> answer) {
     Thread.ofVirtual().name("halcyon-access").start(() -> answer.accept(denial(refused)));
   }
@@ -92,12 +92,13 @@ public final class KeyGuard {
     }
   }
 
-  /// Returns the failure of a use that is not allowed.
+  /// Returns the failure for a denied access.
   public static Failure denied(KeyUse use) {
     return new Failure.Denied(KeyRights.denied(use).message());
   }
 
-  /// Goes on with a request, or refuses it: at once if it is allowed, else perhaps later.
+  /// Authorizes a request and calls `allowed` or `denied`. The callback runs synchronously if the
+  /// cached privileges allow the request, and otherwise on another thread.
   public void judge(Supplier<List<KeyUse>> uses, Runnable allowed, Consumer<Failure> denied) {
     List<KeyUse> refused = refused(uses);
     if (refused.isEmpty()) {

@@ -5,18 +5,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds how many requests users make in a second: as many at once, then evenly spread (the
-/// generic cell rate algorithm, ITU-T I.371). Thread-safe.
+/// Limits each user's requests per second. It allows a burst of one second's requests and then
+/// spaces them evenly (the generic cell rate algorithm, ITU-T I.371). Thread-safe.
 final class RequestRates {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  // Until when each user's requests so far have used up his rate; of the monotonic clock.
+  // For each user, the monotonic time up to which past requests have consumed the rate.
   private final Map<String, AtomicLong> usedUntil = new ConcurrentHashMap<>();
 
-  /// Counts a request, unless it comes too early.
+  /// Counts a request, unless it exceeds the rate.
   ///
-  /// @param perSecond above 0
-  /// @return how many nanoseconds too early it comes; 0 if it was counted
+  /// @param perSecond must be positive
+  /// @return the nanoseconds until the request would be allowed; 0 if it was counted
   long early(String user, int perSecond, long nowNanos) {
     long share = Math.max(1, SECOND / perSecond);
     AtomicLong until = usedUntil.computeIfAbsent(user, _ -> new AtomicLong(nowNanos));

@@ -1,7 +1,7 @@
-/// Who may use the router, and for what: decided once for each connection or call, before anything
-/// of it is served.
+/// Authentication and authorization. Both are checked for each connection or call before it is
+/// served.
 ///
-/// Must not know how requests come in. Start reading at {@link io.halcyon.router.access.Access}.
+/// Must not depend on any wire protocol. Start reading at {@link io.halcyon.router.access.Access}.
 @NullMarked
 package io.halcyon.router.access;
 

@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
-/// Keeps statements that compute for long from holding up all other sessions
+/// Prevents CPU-bound statements from starving other sessions
 /// (docs/internals/admission-control.md#cpu).
 ///
-/// Sessions are virtual threads, which the JVM never preempts, on as many carrier threads as there
-/// are cores. When all of these are taken, a virtual thread is started to see whether it gets its
-/// turn. As long as it does not, the JVM is given more carriers, among which the operating system
-/// shares the cores; they are taken back when they are idle.
+/// Sessions are virtual threads, which the JVM never preempts, on one carrier thread per core. When
+/// all carriers are busy, this class starts a virtual thread as a probe. While the probe is not
+/// scheduled, it adds carriers, among which the operating system shares the cores. It removes them
+/// again when they are idle.
 ///
-/// The carriers are those of the whole process. Runs on an event loop.
+/// The carriers belong to the whole process. Runs on an event loop.
 public final class Carriers implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(50);
 
@@ -33,14 +33,14 @@ public final class Carriers implements AutoCloseable {
     this.loop = loop;
   }
 
-  /// Watches until it is closed.
+  /// Starts monitoring the scheduler, until the result is closed.
   public static Carriers watch(ScheduledExecutorService loop) {
     Carriers carriers = new Carriers(loop);
     carriers.later();
     return carriers;
   }
 
-  /// Returns on how many threads sessions may compute at the moment. Any thread.
+  /// Returns the current number of carrier threads. Callable from any thread.
   public static int count() {
     return SCHEDULER.getParallelism();
   }
@@ -69,8 +69,8 @@ public final class Carriers implements AutoCloseable {
     }
   }
 
-  /// The scheduler starts a carrier only when work comes to a queue that is empty. This thread's
-  /// holds the probe; a new thread is given another.
+  /// The scheduler starts a carrier only when a task is submitted to an empty queue. This thread's
+  /// queue holds the probe, so a new thread, which gets another queue, submits the task.
   private static void wake() {
     Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(() -> {}));
   }

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Puts into words how each state of the cluster that this router hears of differs from the one
-/// before. What came and went between two of them is not seen. Thread-safe.
+/// Describes, as text events, how each cluster state that this router receives differs from the
+/// previous one. Changes that are reverted between two states are missed. Thread-safe.
 public final class ClusterEvents {
   private final Recent<String> events;
 
@@ -31,7 +31,7 @@ public final class ClusterEvents {
     return events;
   }
 
-  /// Takes a state; one that is not newer than the last is passed over.
+  /// Records the changes in a new state. Ignores a state that is not newer than the previous one.
   public synchronized void heard(ClusterState state) {
     ClusterState before = last;
     if (state.getVersion() <= before.getVersion()) {
@@ -56,10 +56,11 @@ public final class ClusterEvents {
     });
   }
 
-  /// What is said when something comes to be so, and when nothing of its subject is left.
+  /// The event texts for a condition: `began` when it starts to hold, `ended` when its subject
+  /// disappears.
   private record Fact(String began, String ended) {}
 
-  /// Leaves out the shards that are the same in `other`, which may be thousands.
+  /// Omits the shards that are unchanged in `other`; there may be thousands.
   private static Map<String, Fact> facts(ClusterState state, ClusterState other) {
     Map<String, Fact> facts = new LinkedHashMap<>();
     state.getNodesList().forEach(node -> add(facts, node));

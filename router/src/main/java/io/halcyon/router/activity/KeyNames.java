@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Names stored keys for superusers, as `accounts(id=7)`. Thread-safe.
+/// Renders stored keys for superusers, for example as `accounts(id=7)`. Thread-safe.
 public final class KeyNames {
   private static final Logger log = LoggerFactory.getLogger(KeyNames.class);
   private static final Duration REFRESH = Duration.ofSeconds(1);
@@ -39,7 +39,7 @@ public final class KeyNames {
     this.dueNanos = clock.monotonicNanos();
   }
 
-  /// Names a key that any router may have used. Waits up to a second for the current catalog.
+  /// Renders a key that any router may have used. Waits up to a second for the current catalog.
   public String of(byte[] key) {
     if (DecodedKey.storageOf(key) >= CatalogSnapshot.FIRST_USER_ID) {
       refresh();
@@ -47,7 +47,8 @@ public final class KeyNames {
     return ofOwn(key);
   }
 
-  /// Names a key that this router has used, and so knows the table of. Does not block.
+  /// Renders a key that this router has used, so that its table is in the cached catalog. Does not
+  /// block.
   public String ofOwn(byte[] key) {
     int storage = DecodedKey.storageOf(key);
     if (storage == 0) {

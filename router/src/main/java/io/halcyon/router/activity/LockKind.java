@@ -1,9 +1,9 @@
 package io.halcyon.router.activity;
 
-/// What a statement waits for in {@link Phase#LOCK}.
+/// The kind of lock that a statement waits for in {@link Phase#LOCK}.
 public enum LockKind {
   ROW,
-  /// The outcome of a commit, whose intent a read has met.
+  /// The outcome of a commit whose intent a read has encountered.
   INTENT,
   TABLE,
   ADVISORY

@@ -2,8 +2,8 @@ package io.halcyon.router.activity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-/// The lock waits within one read, lock or commit. Shards report them afterwards, and waits on
-/// several shards at once count once. Times are monotonic nanoseconds. Thread-safe.
+/// Measures the lock wait time of one read, lock or commit. Shards report waits after the fact, and
+/// overlapping waits on several shards count once. Times are monotonic nanoseconds. Thread-safe.
 public final class LockWaitMeter {
   @GuardedBy("this")
   private LockKind kind = LockKind.ROW;
@@ -20,7 +20,7 @@ public final class LockWaitMeter {
   @GuardedBy("this")
   private long since;
 
-  /// Counts a wait that is over.
+  /// Adds a completed wait.
   public synchronized void add(long from, long to) {
     long start = Math.max(countedUntil, waiting ? Math.min(since, from) : from);
     if (to > start) {
@@ -29,14 +29,14 @@ public final class LockWaitMeter {
     }
   }
 
-  /// Counts all time from a moment on, until {@link #end}.
+  /// Opens a wait that counts from `from` until {@link #end}.
   public synchronized void begin(LockKind what, long from) {
     since = waiting ? Math.min(since, from) : from;
     waiting = true;
     kind = what;
   }
 
-  /// Ends the open wait, if there is one, at a moment that may have passed.
+  /// Ends the open wait, if any, at a time that may be in the past.
   public synchronized void end(long at) {
     if (waiting) {
       add(since, at);

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A session of SQL as others see it, and their hold on it.
+/// The handle through which other threads monitor, cancel and terminate an SQL session.
 ///
-/// The session's thread tells it what goes on, and closes it; any thread may ask for {@link #info},
-/// use its {@link #control} and {@link #terminate} it.
+/// The session's thread reports its activity here and closes it. Any thread may call {@link #info},
+/// {@link #control} and {@link #terminate}.
 public final class OpenSession implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OpenSession.class);
   private static final ThreadLocal<@Nullable OpenSession> OF_THREAD =
@@ -38,33 +38,33 @@ public final class OpenSession implements AutoCloseable {
 
   private static final int NAME_CHARS_MAX = 63;
 
-  /// How long the client of a session that is terminated has for listening to that.
+  /// How long the client of a terminated session has to read the termination error.
   private static final long GRACE_MILLIS = 2_000;
 
-  /// Why a session is ended from outside.
+  /// The reason why a session is terminated.
   public enum Ending {
     /// By `pg_terminate_backend()`.
     ORDERED,
-    /// Its client has stalled while it held room that others lacked.
+    /// The client stalled while the session held memory that other requests needed.
     EVICTED
   }
 
-  /// What can be done to a session from outside. Any thread; nothing blocks.
+  /// The operations that other threads can apply to a session. Thread-safe; none blocks.
   public interface Control {
-    /// Returns whether this is what a cancel request has to know.
+    /// Returns whether `secret` is the session's cancel key.
     boolean hasSecret(int secret);
 
-    /// Makes the statement under way fail, if there is one.
+    /// Cancels the running statement, if any.
     void cancel();
 
-    /// Like {@link #cancel}; and then the client is told that the session is over, and why.
+    /// Like {@link #cancel}, and then reports the termination and its reason to the client.
     void terminate(Ending why);
 
-    /// Ends what is left of the conversation, without a word to a client that does not listen.
+    /// Closes the connection without sending anything more, for a client that is not reading.
     void cutOff();
   }
 
-  /// What a statement does.
+  /// The body of a statement.
   @FunctionalInterface
   public interface Work<E extends Exception> {
     void run() throws E;
@@ -118,8 +118,8 @@ public final class OpenSession implements AutoCloseable {
     OF_THREAD.set(this);
   }
 
-  /// Waits for something. If the calling thread serves a session whose request is cancelled,
-  /// `reminded` is called once a second meanwhile, by any thread.
+  /// Runs a blocking wait. If the calling thread serves a session whose request has been cancelled,
+  /// `reminded` is called once a second during the wait, from any thread.
   public static <T> T awaiting(Supplier<T> waiting, Runnable reminded) {
     OpenSession open = OF_THREAD.get();
     if (open == null) {
@@ -140,15 +140,16 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
-  /// Returns the number of the session that the calling thread serves; 0 if it serves none.
+  /// Returns the process id of the calling thread's session; 0 if it has none.
   public static int ofThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? 0 : open.who.processId();
   }
 
-  /// As {@link #ofThread}, for a transaction that the calling thread begins.
+  /// Like {@link #ofThread}, for a transaction that the calling thread is beginning.
   ///
-  /// @param endAll is given the session's number when it closes, and ends what it has left open
+  /// @param endAll called with the process id when the session closes, to end the transactions left
+  ///     open
   public static int ownerOfTransaction(IntConsumer endAll) {
     OpenSession open = OF_THREAD.get();
     if (open == null) {
@@ -158,19 +159,20 @@ public final class OpenSession implements AutoCloseable {
     return open.who.processId();
   }
 
-  /// Returns what the session that the calling thread serves has to do with tables.
+  /// Returns the table locks that the calling thread's session holds or awaits.
   public static TableUses tablesOfThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? new TableUses() : open.tables;
   }
 
-  /// Returns the share of the request that the calling thread serves; null if it serves no session.
+  /// Returns the memory reservation of the calling thread's request; null if the thread has no
+  /// session.
   public static @Nullable Share shareOfThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? null : open.room.share();
   }
 
-  /// Returns what counts the requests of the calling thread's session; null if nothing does.
+  /// Returns the counter of shard requests of the calling thread's session; null if there is none.
   public static @Nullable FanOut fanOutOfThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? null : open.session.statistics().fanOut();
@@ -180,12 +182,12 @@ public final class OpenSession implements AutoCloseable {
     return room;
   }
 
-  /// A statement runs, until the result is closed.
+  /// Marks a statement as running until the result is closed.
   public synchronized RunningStatement begin(String sql) {
     RunningStatement begun = all.statements.begin(who, sql);
     running = begun;
     room.share().moved();
-    // It is kept while the session is idle, and may be megabytes long.
+    // The text is retained while the session is idle, and may be megabytes long.
     statement = cut(sql, STATEMENT_CHARS_MAX);
     statementMillis = all.clock.millis();
     changedMillis = statementMillis;
@@ -195,7 +197,7 @@ public final class OpenSession implements AutoCloseable {
     return begun;
   }
 
-  /// Prepares a statement. Within a transaction that can wait for a table lock, so it is timed.
+  /// Prepares a statement. Inside a transaction this can wait for a table lock, so it is timed.
   public @Nullable Prepared prepare(String sql, Statement parsed, List<SqlType> declared) {
     if (session.state() == SqlSession.State.IDLE) {
       return session.prepare(parsed, declared);
@@ -206,9 +208,9 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
-  /// Runs a statement as {@link #begin} does, in a span if it is sampled.
+  /// Runs a statement as {@link #begin} does, in a trace span if it is sampled.
   ///
-  /// @param traceparent that came beside the text; may be empty
+  /// @param traceparent the parent sent separately from the SQL text; may be empty
   public <E extends Exception> void run(String sql, String traceparent, Work<E> work) throws E {
     try (var _ = begin(sql)) {
       traced(sql, traceparent, work);
@@ -233,24 +235,25 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
-  /// Commits the implicit transaction, as a statement of its own.
+  /// Commits the implicit transaction, timed as a separate statement.
   public void endImplicit() {
     try (var _ = commit()) {
       traced("COMMIT", "", () -> session.statistics().commit(session::endImplicit));
     }
   }
 
-  /// The transaction around the statements so far is committed, until the result is closed. The
-  /// last of them stays the session's statement.
+  /// Marks the implicit commit as running until the result is closed. The session still shows the
+  /// text of its last statement.
   private synchronized RunningStatement commit() {
     RunningStatement begun = all.statements.begin(who, "COMMIT");
     running = begun;
     return begun;
   }
 
-  /// All that the client has asked for is done. To be called before it is told so.
+  /// Marks the session as idle. Must be called before the client is notified that its request is
+  /// complete.
   ///
-  /// @param portalsOpen whether the protocol has a portal that is read in parts
+  /// @param portalsOpen whether the protocol has a suspended portal
   public synchronized void idle(boolean portalsOpen) {
     running = null;
     if (portalsOpen || session.hasCursors()) {
@@ -350,7 +353,7 @@ public final class OpenSession implements AutoCloseable {
     return control;
   }
 
-  /// Ends a session whose client has stalled while it holds room that others lack.
+  /// Terminates a session whose client has stalled while it holds memory that other requests need.
   public void evict() {
     log.atWarn()
         .addKeyValue("session", who.processId())
@@ -358,7 +361,7 @@ public final class OpenSession implements AutoCloseable {
     end(Ending.EVICTED);
   }
 
-  /// Ends the session soon; what it has not committed is rolled back.
+  /// Terminates the session asynchronously. Its open transaction is rolled back.
   public void terminate() {
     end(Ending.ORDERED);
   }
@@ -371,13 +374,13 @@ public final class OpenSession implements AutoCloseable {
   private void cutOffIfOpen() {
     if (!closed) {
       control.cutOff();
-      // It may be waiting for room for what the client has announced.
+      // The session may be waiting for memory for a message whose length the client has sent.
       room.share().close();
     }
   }
 
-  /// Closes the session. It is shown until it has let go of all that it holds: somebody may be
-  /// waiting for that.
+  /// Closes the session. It stays listed until it has released everything that it holds, because
+  /// another session may be waiting for that.
   @Override
   public void close() {
     try {

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The sessions of SQL at this router, over whichever protocol. Thread-safe.
+/// The registry of this router's SQL sessions, for all protocols. Thread-safe.
 public final class OpenSessions {
   final PhysicalClock clock;
   final Timeouts timeouts;
@@ -21,7 +21,7 @@ public final class OpenSessions {
   final Supplier<String> router;
   private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
 
-  /// @param router tells `host:port` of this one
+  /// @param router supplies this router's `host:port`
   public OpenSessions(
       PhysicalClock clock,
       Timeouts timeouts,
@@ -37,16 +37,17 @@ public final class OpenSessions {
     this.router = router;
   }
 
-  /// The calling thread serves a session, until the result is closed, which closes that too.
+  /// Registers a session that the calling thread serves. Closing the result also closes the
+  /// session.
   ///
-  /// @param client the host that it comes from
+  /// @param client the client's host
   public OpenSession open(SqlSession session, String client, OpenSession.Control control) {
     OpenSession opened = new OpenSession(this, session, client, control);
     open.put(session.identity().processId(), opened);
     return opened;
   }
 
-  /// Returns the room for large messages.
+  /// Returns the memory pool for large messages.
   public Room room() {
     return room;
   }

@@ -2,18 +2,18 @@ package io.halcyon.router.activity;
 
 import java.util.Locale;
 
-/// What a statement spends its time on; at each moment on exactly one of these.
+/// The phases that a statement's time is attributed to. A statement is in exactly one at a time.
 public enum Phase {
-  /// Planning, evaluating, pausing before another try, and waiting for the client.
+  /// Planning, evaluating, backing off before a retry, and waiting for the client.
   ROUTER,
-  /// Waiting for shards to read rows, or to grant locks that are free.
+  /// Waiting for shards to read rows, or to grant uncontended locks.
   READ,
   /// Waiting for other transactions and sessions: see {@link LockKind}.
   LOCK,
   /// Waiting for a commit or a load: logs, disks and the floor.
   WRITE;
 
-  /// Returns its name in logs and on pages.
+  /// Returns the name used in logs and in the console.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

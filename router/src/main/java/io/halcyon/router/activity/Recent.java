@@ -6,11 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// The last things of a kind, each with when it happened. Thread-safe.
+/// A bounded log of the most recent events, each with its time. Thread-safe.
 public final class Recent<T> {
   private static final int KEPT = 50;
 
-  /// @param millis by the wall clock
+  /// @param millis wall-clock time
   public record Dated<T>(long millis, T what) {}
 
   private final PhysicalClock clock;

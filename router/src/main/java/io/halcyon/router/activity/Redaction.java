@@ -5,12 +5,12 @@ import io.halcyon.sql.lexer.TokenList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Takes out of a statement's text what may be somebody's data or password: constants become `?`,
-/// comments go, and so does everything from the first thing that is no token.
+/// Redacts data and passwords from a statement's text. Constants become `?` and comments are
+/// removed. Everything from the first lexical error on is dropped.
 public final class Redaction {
   private static final int CHARS_MAX = 2_000;
 
-  /// Nothing is shown after this: a password that is wrongly quoted is no constant.
+  /// Everything after this pattern is dropped, because a wrongly quoted password is not a constant.
   private static final Pattern PASSWORD =
       Pattern.compile("(?is)\\b(create|alter) (role|user|group)\\b.*?\\bpassword\\b");
 

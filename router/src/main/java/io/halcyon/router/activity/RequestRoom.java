@@ -10,19 +10,20 @@ import io.halcyon.sql.memory.PreparedMemory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The room that a session's request holds for its large messages and pages: as much as the largest
-/// of them, from when it comes until the request is answered
+/// The memory that a session's current request reserves for large messages and pages. It reserves
+/// the size of the largest one, from its arrival until the response
 /// (docs/internals/admission-control.md#large-messages).
 ///
-/// Owned by the session's thread; {@link #share} for any.
+/// Owned by the session's thread; any thread may call {@link #share}.
 public final class RequestRoom {
-  /// Bytes of one message of a client, at most: what is made of it must fit the heap beside others.
+  /// Maximum size of one client message. The objects built from it must fit in the heap beside
+  /// other requests.
   private static final long MESSAGE_BYTES_MAX = ValueLimit.BYTES_MAX / 2;
 
-  /// More copies are made of a statement than of a page.
+  /// A statement is copied more often than a page.
   private static final int MESSAGE_WEIGHT = 2;
 
-  /// No text of so few characters makes much.
+  /// Parsing a text this short needs little memory.
   private static final int SHORT_CHARS = 400;
 
   private final Room room;
@@ -35,12 +36,12 @@ public final class RequestRoom {
     this.share = room.share();
   }
 
-  /// Returns the share of the request under way.
+  /// Returns the reservation of the current request.
   public Share share() {
     return share;
   }
 
-  /// A request begins that has a share already.
+  /// Starts a request that already has a reservation.
   public void adopt(Share held) {
     if (share.isAwaited()) {
       held.awaited();
@@ -49,21 +50,21 @@ public final class RequestRoom {
     share = held;
   }
 
-  /// The request is answered; its transaction keeps its locks.
+  /// Releases the request's memory, while its transaction still holds its locks.
   void giveBack() {
     adopt(room.share());
   }
 
-  /// The request is answered, and no transaction is under way.
+  /// Releases the request's memory when no transaction is in progress.
   void giveBackAll() {
     share.close();
     share = room.share();
   }
 
-  /// Waits for room for a message of the client.
+  /// Waits until memory is reserved for a client message.
   ///
-  /// @throws SqlError 53200 if there never will be any, or was none for a minute; 57014 if the
-  ///   request is cancelled
+  /// @throws SqlError 53200 if the message can never fit, or the wait exceeds a minute; 57014 if
+  ///     the request is cancelled
   public void awaitMessage(long bytes) {
     if (bytes > MESSAGE_BYTES_MAX) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a client message")
@@ -76,10 +77,10 @@ public final class RequestRoom {
     await(MESSAGE_WEIGHT * bytes);
   }
 
-  /// The same for what parsing makes of a text.
+  /// Like {@link #awaitMessage}, for the memory that parsing a text needs.
   public void awaitParsing(String sql) {
     if (sql.length() > SHORT_CHARS) {
-      // The room is of bytes that are copied; those of trees are not.
+      // The pool is sized for bytes that are copied, and syntax trees are not copied.
       await(Math.max(PreparedMemory.estimate(sql) / 2, (long) MESSAGE_WEIGHT * sql.length()));
     }
   }
@@ -107,7 +108,7 @@ public final class RequestRoom {
     }
   }
 
-  /// Returns the error of a request that gets no room.
+  /// Returns the error for a request that cannot reserve memory.
   public static SqlError full() {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for large statements at this router")
         .withHint("Send fewer large statements concurrently, or increase the router's heap.");

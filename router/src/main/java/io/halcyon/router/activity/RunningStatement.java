@@ -15,10 +15,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The time of one statement, by phase. A session does all of a statement on its own thread, so
-/// whoever makes that thread wait finds the statement by it, and SQL need not hand it down.
+/// Tracks one statement's time by phase. A statement runs entirely on its session's thread, so code
+/// that blocks finds the statement in a thread-local, and the SQL engine need not pass it down.
 ///
-/// Begun and closed by the session's thread; any thread may ask for a report.
+/// Created and closed by the session's thread; any thread may request a report.
 public final class RunningStatement implements AutoCloseable {
   private static final ThreadLocal<@Nullable RunningStatement> OF_THREAD =
       StackDepth.sessionLocal(new ThreadLocal<>());
@@ -38,7 +38,7 @@ public final class RunningStatement implements AutoCloseable {
   @GuardedBy("this")
   private long sinceNanos;
 
-  /// Of the phase under way.
+  /// The lock waits of the current phase.
   @GuardedBy("this")
   private @Nullable LockWaitMeter atShards;
 
@@ -54,9 +54,9 @@ public final class RunningStatement implements AutoCloseable {
 
   private boolean executes = true;
 
-  /// A lock wait under way.
+  /// A lock wait in progress.
   ///
-  /// @param sinceMillis since 1970; 0 if only the transaction knows
+  /// @param sinceMillis its start, in milliseconds since 1970; 0 if only the transaction knows it
   record Wait(LockKind kind, long sinceMillis, ClusterLocks.@Nullable AdvisoryWait advisory) {}
 
   RunningStatement(StatementLog log, PhysicalClock clock, Identity who, String sql) {
@@ -69,12 +69,12 @@ public final class RunningStatement implements AutoCloseable {
     OF_THREAD.set(this);
   }
 
-  /// Counts the time of `work` for a phase of the calling thread's statement, if it runs one.
+  /// Attributes the time of `work` to a phase of the calling thread's statement, if it has one.
   public static <T> T during(Phase phase, Supplier<T> work) {
     return during(phase, null, work);
   }
 
-  /// As {@link #during(Phase, Supplier)}, but what `waits` measures meanwhile is lock time.
+  /// Like {@link #during(Phase, Supplier)}, but the time that `waits` measures counts as lock time.
   public static <T> T during(Phase phase, @Nullable LockWaitMeter waits, Supplier<T> work) {
     RunningStatement statement = phase == Phase.ROUTER ? null : OF_THREAD.get();
     if (statement == null) {
@@ -88,7 +88,7 @@ public final class RunningStatement implements AutoCloseable {
     }
   }
 
-  /// Returns a timer for a wait of the calling thread's statement, if it runs one.
+  /// Returns a timer for a lock wait of the calling thread's statement, if it has one.
   public static WaitTimer waitTimer(LockKind kind) {
     RunningStatement statement = OF_THREAD.get();
     return statement == null ? WaitTimer.NONE : statement.new Timer(kind);
@@ -157,7 +157,7 @@ public final class RunningStatement implements AutoCloseable {
     atShards = waits;
   }
 
-  /// Adds the time of the phase under way to `totals`, and returns how much of it was lock time.
+  /// Adds the time of the current phase to `totals`, and returns how much of it was lock time.
   @GuardedBy("this")
   private long book(Map<Phase, Long> totals, long now) {
     long elapsed = now - sinceNanos;
@@ -170,7 +170,7 @@ public final class RunningStatement implements AutoCloseable {
     return waited;
   }
 
-  /// Every lock wait ends here, on the session's thread.
+  /// Called at the end of every lock wait, on the session's thread.
   private void lockWaitEnded(LockKind kind, long startNanos, long waitedNanos) {
     TraceSpan span = CurrentSpan.get();
     if (span.sampled()) {
@@ -182,7 +182,7 @@ public final class RunningStatement implements AutoCloseable {
     }
   }
 
-  /// Returns null unless it waits for a lock now.
+  /// Returns the lock wait in progress; null if there is none.
   synchronized @Nullable Wait lockWait() {
     return timed == null && atShards != null && atShards.isWaiting()
         ? new Wait(atShards.kind(), 0, null)
@@ -193,7 +193,7 @@ public final class RunningStatement implements AutoCloseable {
     return lockWait() == null ? phase : Phase.LOCK;
   }
 
-  /// It is only being prepared, so it does not count as a statement that has run.
+  /// Marks the statement as only being prepared, so that it is not counted as executed.
   void onlyPrepares() {
     executes = false;
   }

@@ -11,12 +11,13 @@ import java.util.regex.Pattern;
 final class SessionTraces {
   private static final Pattern TAG = Pattern.compile("traceparent='([0-9a-f-]{55})'");
 
-  /// How far a comment may reach from either end of a text.
+  /// How many characters at each end of a statement are searched for a comment.
   private static final int COMMENT_CHARS_MAX = 2_048;
 
   private final Tracing tracing;
   private final Identity who;
-  // Drivers put no comment on COMMIT, which is where a transaction replicates.
+  // The transaction's trace parent. Drivers put no comment on COMMIT, which is where a transaction
+  // replicates.
   private String ofTransaction = "";
 
   SessionTraces(Tracing tracing, Identity who) {
@@ -24,8 +25,8 @@ final class SessionTraces {
     this.who = who;
   }
 
-  /// @param sent the parent that came beside the text, which one in a comment overrides; may be
-  ///   empty
+  /// @param sent the parent sent separately from the SQL text; may be empty. A parent in a comment
+  ///     overrides it.
   TraceSpan begin(String sql, String sent, boolean inTransaction) {
     if (!tracing.enabled()) {
       return TraceSpan.NONE;

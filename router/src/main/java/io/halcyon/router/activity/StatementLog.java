@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Knows the statements that run at this router, at most one for each session, and keeps and logs
-/// the slow ones. Thread-safe.
+/// Tracks the statements running on this router, at most one per session, and records and logs the
+/// slow ones. Thread-safe.
 public final class StatementLog {
   private static final Logger log = LoggerFactory.getLogger(StatementLog.class);
   private static final int REPORTED_MAX = 50;
@@ -28,8 +28,8 @@ public final class StatementLog {
   private final Set<RunningStatement> running = ConcurrentHashMap.newKeySet();
   private final Recent<StatementReport> slow;
 
-  /// @param slowAfter what takes that long is slow; zero for nothing
-  /// @param timed is told the nanoseconds of every statement
+  /// @param slowAfter the slow-statement threshold; zero disables it
+  /// @param timed receives the duration of every statement, in nanoseconds
   public StatementLog(PhysicalClock clock, Duration slowAfter, LongConsumer timed) {
     this.clock = clock;
     this.configuredNanos = slowAfter.isZero() ? Long.MAX_VALUE : slowAfter.toNanos();
@@ -53,7 +53,7 @@ public final class StatementLog {
     return nanos == Long.MAX_VALUE ? -1 : TimeUnit.NANOSECONDS.toMillis(nanos);
   }
 
-  /// The calling thread runs a statement, until the result is closed.
+  /// Registers a statement that the calling thread runs, until the result is closed.
   public RunningStatement begin(Identity who, String sql) {
     RunningStatement statement = new RunningStatement(this, clock, who, sql);
     running.add(statement);
@@ -82,7 +82,7 @@ public final class StatementLog {
     }
   }
 
-  /// Returns those that have been running for longest, the oldest first.
+  /// Returns the longest-running statements, the oldest first.
   public List<StatementReport> running() {
     return running.stream()
         .sorted(Comparator.comparingLong(RunningStatement::beganNanos))

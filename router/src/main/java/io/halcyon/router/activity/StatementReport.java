@@ -4,12 +4,12 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// A statement as an operator may see it.
+/// A redacted statement and its timings, for operators.
 ///
-/// @param session what `pg_backend_pid()` says in it
-/// @param text without its constants and comments
-/// @param now what it is at, or was at last
-/// @param nanos time in each phase; together all of its time
+/// @param session the session's `pg_backend_pid()`
+/// @param text the SQL without constants and comments
+/// @param now the current phase, or the last one
+/// @param nanos the time in each phase; the sum is the statement's duration
 public record StatementReport(
     int session, String user, String text, Phase now, Map<Phase, Long> nanos) {
   public StatementReport {

@@ -5,7 +5,7 @@ import io.halcyon.sql.storage.Traffic;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Counts what a statement asks of shards, for `EXPLAIN ANALYZE`. Thread-safe.
+/// Counts a statement's requests to shards, for `EXPLAIN ANALYZE`. Thread-safe.
 public final class TrafficMeter {
   @GuardedBy("this")
   private final Set<Integer> shards = new HashSet<>();
@@ -19,18 +19,18 @@ public final class TrafficMeter {
   @GuardedBy("this")
   private long bytes;
 
-  /// A request was sent.
+  /// Counts a request to a shard.
   public synchronized void asked(int shard) {
     shards.add(shard);
     requests++;
   }
 
-  /// A request has brought so many bytes.
+  /// Counts the bytes of a response.
   public synchronized void received(long count) {
     bytes += count;
   }
 
-  /// A request came to nothing.
+  /// Counts a request that returned no data, as a retry.
   public synchronized void inVain() {
     retries++;
   }

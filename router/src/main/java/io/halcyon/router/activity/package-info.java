@@ -1,6 +1,6 @@
-/// What goes on at this router, and went on lately: statements, conflicts, changes of the cluster.
-/// Bounded, in memory, and without the values of statements. It knows nothing of who shows it.
-/// Start at {@link io.halcyon.router.activity.StatementLog}.
+/// Current and recent activity of this router: statements, conflicts and cluster changes. The data
+/// is bounded, in memory, and free of statement values. It does not depend on the code that
+/// displays it. Start at {@link io.halcyon.router.activity.StatementLog}.
 @NullMarked
 package io.halcyon.router.activity;
 

@@ -25,22 +25,22 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/// Says what is wrong with a cluster and what to do about it, from what its nodes report: behind
-/// `halcyon doctor` and the console. Pure.
+/// Diagnoses a cluster from its nodes' reports and suggests remedies, for `halcyon doctor` and the
+/// console. Pure.
 public final class Checkup {
-  /// A replica that is further behind than this is worth a word.
+  /// A replica that lags by more log entries than this is reported.
   private static final long BEHIND_MAX = 10_000;
 
-  /// Requests a second from which on it matters which keys they are for.
+  /// Requests per second from which a shard is checked for a hot key.
   private static final double BUSY_RATE = 1_000;
 
-  /// Backups and reports may take that long; a transaction that was forgotten does.
+  /// Backups and reports may hold a snapshot this long; a forgotten transaction does too.
   private static final Duration HELD_LONG = Duration.ofHours(1);
 
   /// Few commits take this long, and abandoned intents are swept soon after.
   private static final Duration INTENT_OLD = Duration.ofSeconds(10);
 
-  /// No transaction that writes lives this long by default.
+  /// By default, no writing transaction lives this long.
   private static final Duration INTENT_STUCK = Duration.ofMinutes(6);
 
   private final ClusterState state;
@@ -58,8 +58,8 @@ public final class Checkup {
     this.routers = cluster.getRouters();
   }
 
-  /// Returns what there is to be said, the most urgent first; nothing if all is well. What is the
-  /// matter at several places is said once.
+  /// Returns the findings, the most urgent first; empty if the cluster is healthy. The same problem
+  /// in several places becomes one finding.
   public static List<Finding> of(GetClusterResponse cluster) {
     Checkup checkup = new Checkup(cluster);
     checkup.run();
@@ -108,7 +108,7 @@ public final class Checkup {
     boolean holds = state.getShardsList().stream().anyMatch(shard -> isOn(shard, node.getId()));
     switch (node.getLiveness()) {
       case DOWN -> {
-        // One that answers and waits for its clock needs no start.
+        // A node that responds but waits for its clock needs no restart.
         boolean waits = clocks.stream().anyMatch(clock -> clock.getNode() == node.getId());
         if (!waits && (holds || !node.getDecommissioning())) {
           add(
@@ -228,8 +228,8 @@ public final class Checkup {
     }
   }
 
-  /// More shards do not help where one key is what a shard is busy with. It is not named here: the
-  /// console shows no keys.
+  /// Reports a shard whose load is mostly on one key, where more shards do not help. The key is not
+  /// named, because the console's overview shows no keys.
   private void hotKey(String shard, ReplicaLoad load) {
     if (load.getRate() >= BUSY_RATE && load.getHotKeysCount() > 0) {
       double part = load.getHotKeys(0).getRate() / load.getRate();
@@ -253,7 +253,7 @@ public final class Checkup {
         .collect(Collectors.joining(", "));
   }
 
-  /// Replicas that have stopped themselves, or whose node is silent though it counts as active.
+  /// Reports replicas that have stopped themselves, or whose node is active but does not respond.
   private void problems() {
     Map<String, List<String>> places = new TreeMap<>();
     for (ReplicaStatus replica : replicas) {

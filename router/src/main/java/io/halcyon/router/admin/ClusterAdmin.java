@@ -59,11 +59,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Answers what an operator asks. Reports come from all nodes in parallel; orders go to the node
-/// that can carry them out: what concerns nodes to the system shard's leader, a transfer to the
-/// shard's own.
+/// Serves administrative requests. Reports are collected from all nodes in parallel. Commands about
+/// nodes go to the system shard's leader, and a leadership transfer goes to the leader of its
+/// shard.
 ///
-/// Thread-safe. Blocks: for virtual threads.
+/// Thread-safe. Blocks; call it from virtual threads.
 public final class ClusterAdmin {
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
@@ -91,8 +91,8 @@ public final class ClusterAdmin {
     this.clock = clock;
   }
 
-  /// Returns the state and every node's report of its replicas; the replicas of a node that does
-  /// not answer in time are listed with that as their problem.
+  /// Returns the cluster state and every node's report of its replicas. If a node does not respond
+  /// in time, its replicas are listed with that as their problem.
   public GetClusterResponse cluster() {
     ShardMap map = view.current();
     GetClusterResponse.Builder response = GetClusterResponse.newBuilder().setState(map.state());
@@ -250,7 +250,7 @@ public final class ClusterAdmin {
     return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
   }
 
-  /// Does one page of an erasure at a shard's leader.
+  /// Runs one page of an erasure at a shard's leader.
   public EraseRecordsResponse eraseRecords(EraseRecordsRequest request, Duration timeout) {
     return retryingAtLeader(
         request.getShard(),
@@ -271,8 +271,8 @@ public final class ClusterAdmin {
     R give(NodeAdmin node, Duration timeout);
   }
 
-  /// Waits out an election: every order to the system shard may be given twice. Ends in time for
-  /// the caller to learn why it failed.
+  /// Sends a command to the system shard's leader and retries through elections; all such commands
+  /// are idempotent. Gives up early enough for the caller to receive the cause.
   private <R> R atSystemLeader(Duration timeout, Order<R> order) {
     return retryingAtLeader(ShardId.SYSTEM.value(), timeout, Integer.MAX_VALUE, order);
   }
@@ -299,7 +299,8 @@ public final class ClusterAdmin {
     }
   }
 
-  /// Asks the believed leader, follows hints, then asks the other replicas; each node once.
+  /// Tries the cached leader, follows leader hints, then tries the other replicas. Each node is
+  /// tried once.
   private <R> R atLeader(int shard, Duration timeout, Order<R> order) {
     ShardMap map = view.current();
     ShardRoute route = map.route(shard);
@@ -320,11 +321,11 @@ public final class ClusterAdmin {
           route.confirmed(next);
           return result;
         } catch (HalcyonException e) {
-          // A busy node is no reason to look for another leader.
+          // An overloaded node is no reason to look for another leader.
           if (!e.failure().safeToRetry() || e.failure() instanceof Failure.Overloaded) {
             throw e;
           }
-          // Why the leader refuses matters more than who does not lead.
+          // The leader's failure is more informative than another replica's `NotLeader`.
           last = asked.size() > 1 && e.failure() instanceof Failure.NotLeader ? last : e.failure();
           learn(route, next, e.failure());
         }

@@ -15,11 +15,11 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What follows from a cluster's state and its nodes' reports, for all who show it. Stateless.
+/// Derives summary values from the cluster state and the nodes' reports, for display. Stateless.
 public final class ClusterFigures {
   private ClusterFigures() {}
 
-  /// Returns how many replicas a shard should have; 0 if the state does not say.
+  /// Returns the replication factor; 0 if the state has none.
   public static int replicasWanted(ClusterState state) {
     return Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
   }
@@ -45,7 +45,8 @@ public final class ClusterFigures {
     return shard -> groups.getOrDefault(shard, List.of());
   }
 
-  /// Returns the replica that leads a shard; of several that say so, the one with the latest term.
+  /// Returns a shard's leader. If several replicas claim to lead, returns the one with the highest
+  /// term.
   public static @Nullable ReplicaStatus leader(List<ReplicaStatus> replicas, int shard) {
     return replicas.stream()
         .filter(r -> r.getShard() == shard && r.getLeaderNode() == r.getNode())
@@ -53,7 +54,7 @@ public final class ClusterFigures {
         .orElse(null);
   }
 
-  /// Returns which part of its placement group's tokens each shard owns, from 0 to 1.
+  /// Returns the fraction of its placement group's tokens that each shard owns, from 0 to 1.
   public static Map<Integer, Double> shares(RingRecord ring) {
     Map<Integer, Double> shares = new HashMap<>();
     for (int i = 0; i < ring.getTokensCount(); i++) {
@@ -62,7 +63,7 @@ public final class ClusterFigures {
     return shares;
   }
 
-  /// Returns which part of its placement group's tokens an entry of the ring has.
+  /// Returns the fraction of its placement group's tokens that a ring entry covers.
   public static double width(RingRecord ring, int entry) {
     long next = ring.getTokens((entry + 1) % ring.getTokensCount());
     // Every group begins at hash 0, so the difference wraps around at its end.
@@ -70,7 +71,7 @@ public final class ClusterFigures {
     return width == 0 ? 1 : part(width);
   }
 
-  /// Returns which part of all tokens lies below one.
+  /// Returns the fraction of all tokens that lie below `token`.
   public static double part(long token) {
     return (token >= 0 ? token : token + 0x1p64) / 0x1p64;
   }

@@ -1,22 +1,22 @@
 package io.halcyon.router.admin;
 
-/// Something about a cluster that an operator should know.
+/// A result of a health check that an operator should see.
 ///
 /// @param where a node, a shard or the cluster, as commands name it
-/// @param what is the matter, in words that follow `where` and a colon
-/// @param advice what to do about it
+/// @param what the problem, worded to follow `where` and a colon
+/// @param advice the suggested remedy
 public record Finding(Severity severity, String where, String what, String advice) {
-  /// How urgent it is, the most urgent first.
+  /// The urgency of a finding, the most urgent first.
   public enum Severity {
-    /// Something cannot be used.
+    /// Something is unavailable.
     CRITICAL,
-    /// One more failure may do harm, or clients are held up.
+    /// One more failure may do harm, or clients are delayed.
     WARNING,
-    /// Good to know; perhaps wanted so.
+    /// Informational; the condition may be intended.
     NOTICE
   }
 
-  /// Returns the same of another place.
+  /// Returns the same finding for another location.
   Finding at(String other) {
     return new Finding(severity, other, what, advice);
   }

@@ -33,8 +33,8 @@ import io.halcyon.proto.v1.UndrainNodeRequest;
 import io.halcyon.proto.v1.UndrainNodeResponse;
 import java.time.Duration;
 
-/// One node's Admin service. Each method blocks for at most `timeout` and throws {@link
-/// io.halcyon.core.failure.HalcyonException} with what the node answered.
+/// One node's Admin service. Each method blocks for at most `timeout`, and throws {@link
+/// io.halcyon.core.failure.HalcyonException} if the node responds with a failure.
 public interface NodeAdmin {
   GetClusterResponse cluster(Duration timeout);
 

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /// Defines and drops the placement rules behind SQL's tablespaces.
 ///
-/// Thread-safe; blocks. Calls throw `HalcyonException`: with `Invalid` if they are refused, and
-/// otherwise they may be repeated.
+/// Thread-safe; blocks. Methods throw `HalcyonException`: `Invalid` means that the request is
+/// rejected, and any other failure may be retried.
 public final class PlacementRules {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(20);
@@ -44,9 +44,9 @@ public final class PlacementRules {
     Placements.requireNodes(view.current().state(), rule);
   }
 
-  /// Creates or changes the rule of a name, and returns its group once this router can route to it.
-  /// After a change of labels it waits up to a minute for the replicas to move; {@link #list}
-  /// reports those that remain.
+  /// Creates or changes the named rule, and returns its placement group once this router can route
+  /// to it. After a change of labels it waits up to a minute for the replicas to move; {@link
+  /// #list} reports those that remain.
   ///
   /// @param group 0 for any
   public int define(String name, int group, Map<String, String> labels, String leaderZone) {

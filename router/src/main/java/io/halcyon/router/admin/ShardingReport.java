@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class ShardingReport {
   private ShardingReport() {}
 
-  /// Returns those that are held back, then those that were begun, the newest first.
+  /// Returns the deferred decisions, then the started ones, the newest first.
   public static List<ShardingDecision> decisions(GetClusterResponse cluster) {
     return Stream.concat(
             cluster.getHeldBackList().stream(),
@@ -19,7 +19,7 @@ public final class ShardingReport {
         .toList();
   }
 
-  /// Returns for instance `split s1, creating s2`.
+  /// Describes a decision, for example `split s1, creating s2`.
   public static String change(ShardingDecision decision) {
     String other = "s" + decision.getOtherShard();
     if (decision.getCause() == ShardingDecision.Cause.COLD) {
@@ -30,7 +30,7 @@ public final class ShardingReport {
         + (decision.getOtherShard() == 0 ? "" : ", creating " + other);
   }
 
-  /// Returns what to say if there are no decisions.
+  /// Returns the text to show if there are no decisions.
   public static String whyNone(ClusterState state) {
     return Levels.of(state) < Levels.SPLITS
         ? "Automatic splits need cluster version " + Levels.SPLITS + "; see halcyon admin upgrade."

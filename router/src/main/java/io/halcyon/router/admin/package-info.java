@@ -1,5 +1,5 @@
-/// Administration: puts the nodes' reports together and finds the node that can carry out an order.
-/// Plain blocking code, for virtual threads; no gRPC.
+/// Administration: combines the nodes' reports and routes each command to the node that can execute
+/// it. Plain blocking code for virtual threads; no gRPC.
 @NullMarked
 package io.halcyon.router.admin;
 

@@ -22,13 +22,13 @@ import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.release.Levels;
 import java.time.Duration;
 
-/// Reads pages of a backup from shards, all at one timestamp.
+/// Reads the pages of a backup from shards, all at one timestamp.
 ///
-/// A shard's page waits until nothing can be written at or below the timestamp any more. Intents
-/// that are in the way are read by the usual path, which waits for their transactions or decides
-/// those whose coordinator has gone.
+/// A page waits until its shard can accept no more writes at or below the timestamp. Keys with
+/// blocking intents are read through the normal read path, which waits for their transactions or
+/// aborts those whose coordinator is dead.
 ///
-/// Thread-safe. Blocks: for virtual threads.
+/// Thread-safe. Blocks; call it from virtual threads.
 public final class Exporter {
   private static final ByteString FIRST = ByteString.copyFrom(new byte[] {StoredKey.KV});
   private static final ByteString END = ByteString.copyFrom(new byte[] {StoredKey.SQL + 1});
@@ -65,8 +65,8 @@ public final class Exporter {
         .build();
   }
 
-  /// The leader that is read first assigns the timestamp: it is above everything that was
-  /// acknowledged to anyone, at whichever shard (C1 to C3).
+  /// Has one leader assign the timestamp. It is above every acknowledged commit on any shard (C1 to
+  /// C3).
   private long now(ShardMap map) {
     Call scan =
         Call.newBuilder()
@@ -84,7 +84,7 @@ public final class Exporter {
 
   /// Returns one page.
   ///
-  /// @throws HalcyonException with `OutOfRange` if what is asked for is kept no more
+  /// @throws HalcyonException with `OutOfRange` if the requested versions are no longer retained
   public ExportResponse page(ExportRequest request, Caller caller) {
     check(request);
     if (request.getAllVersions() && Levels.of(calls.map().state()) < Levels.PLACEMENT) {
@@ -118,8 +118,9 @@ public final class Exporter {
         if (calls.map().epoch() != request.getEpoch()) {
           return moved();
         }
-        // The shard has yet to take over what the ring gives it, as just after a cluster's start,
-        // or has given up what the next ring gives to another.
+        // The shard does not yet own the tokens that the ring assigns to it, for example just after
+        // the cluster starts, or it has already given up tokens that the next ring assigns to
+        // another shard.
         page = ShardExportResponse.getDefaultInstance();
       }
       if (page.getResolved()) {

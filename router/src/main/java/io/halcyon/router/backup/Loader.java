@@ -32,15 +32,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Writes records of a backup: those of each shard in batches of their own. SQL's keys are taken
-/// only under numbers that {@link TableRestores} has given.
+/// Writes the records of a backup, in separate batches for each shard. SQL keys are accepted only
+/// under storage ids that {@link TableRestores} has allocated.
 ///
-/// Thread-safe. Blocks: for virtual threads.
+/// Thread-safe. Blocks; call it from virtual threads.
 public final class Loader {
   /// A ring with more virtual nodes is not worth sending.
   private static final int RING_TOKENS_MAX = 1 << 16;
 
-  // A batch fits into a log entry, see Command.CALL_BYTES_MAX and PARTS_MAX at the nodes.
+  // A batch must fit into a log entry; see Command.CALL_BYTES_MAX and PARTS_MAX in the node.
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final int BATCH_WRITES_MAX = 5_000;
   private static final int WRITE_BYTES = 32;
@@ -61,7 +61,7 @@ public final class Loader {
     this.clock = clock;
   }
 
-  /// Writes all records; when it returns, they are committed.
+  /// Writes all records. They are committed when this method returns.
   public LoadResponse load(LoadRequest request) {
     int size = request.getRecords().size();
     Failure refused = admission.admitBulk(size);
@@ -93,7 +93,7 @@ public final class Loader {
     }
   }
 
-  /// Writes keys that nobody knows of, as a new table's (docs/adr/0025).
+  /// Bulk-loads keys that no transaction can see yet, such as those of a new table (docs/adr/0025).
   private int loadFirst(RecordReader record) {
     int count = 0;
     try (KeyLoad load = bulk.load(() -> Long.MAX_VALUE)) {
@@ -147,7 +147,8 @@ public final class Loader {
     }
   }
 
-  /// A version whose time is over is a deletion: an older one may have been written before it.
+  /// An expired version is written as a deletion, because an older version may already have been
+  /// restored.
   private static Write write(ByteString key, RecordReader record, long now) {
     Write.Builder write = Write.newBuilder().setKey(key);
     long expiresAt = record.expiresAtMillis();
@@ -175,7 +176,7 @@ public final class Loader {
     }
   }
 
-  /// Returns what was refused because the ring has moved on.
+  /// Returns the writes that were rejected because the ring has changed.
   private List<Write> writeOnce(List<Write> writes, ShardMap map) {
     Map<Integer, List<Write>> byShard = new TreeMap<>();
     for (Write write : writes) {

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
-/// Begins and ends the restore of tables, whose keys {@link Loader} writes in between.
+/// Begins and finishes the restore of tables; {@link Loader} writes their keys in between.
 ///
-/// Thread-safe. Blocks: for virtual threads.
+/// Thread-safe. Blocks; call it from virtual threads.
 public final class TableRestores {
   private final Storage storage;
   private final StoredEngine engine;

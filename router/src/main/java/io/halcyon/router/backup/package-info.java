@@ -1,6 +1,6 @@
-/// Backups, seen from a router: pages of what shards held at a timestamp, and records written back.
-/// The one who takes a backup keeps its state; nothing is kept here between calls. Knows nothing of
-/// files. Start reading at {@link io.halcyon.router.backup.Exporter}.
+/// The router's part of backup and restore: it exports pages of the shards' data at a timestamp,
+/// and writes records back. The backup client holds all state; the router keeps none between calls
+/// and knows nothing of files. Start reading at {@link io.halcyon.router.backup.Exporter}.
 @NullMarked
 package io.halcyon.router.backup;
 

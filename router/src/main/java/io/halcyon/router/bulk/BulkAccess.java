@@ -34,21 +34,22 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Opens loads and scans, and removes what was loaded. Thread-safe; blocks.
+/// Opens bulk loads and pushed-down scans, and drops key ranges. Thread-safe; blocks.
 public final class BulkAccess {
-  /// A shard refuses to measure more at once.
+  /// The maximum number of prefixes that a shard accepts in one size request.
   private static final int PREFIXES_MAX = 1_000;
 
-  /// Of one call, its retries included: as long as a shard may be without a leader.
+  /// The timeout of one call including its retries. It covers the time that a shard may be without
+  /// a leader.
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
-  /// About, of rows that are not larger themselves.
+  /// The approximate size of a page, unless a single row is larger.
   private static final int PAGE_BYTES = 1 << 20;
 
-  /// For the pages that scans have asked for before they need them: a sixteenth of the heap.
+  /// Limits the prefetched pages of all scans to a sixteenth of the heap.
   private final Semaphore pagesAhead;
 
-  /// A batch in flight is kept twice: as a request, and encoded.
+  /// An in-flight batch is held twice: as a request and in encoded form.
   private static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
 
   private final int ingestedBatchesMax;
@@ -58,7 +59,8 @@ public final class BulkAccess {
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
 
-  /// @param ingestBytesMax memory for the batches of all loads that are to be ingested
+  /// @param ingestBytesMax the memory limit for the batches of all loads that are ingested as SST
+  ///     files
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
     long ingestBytes = Math.min(ingestBytesMax, Runtime.getRuntime().maxMemory() / 8);
     this.ingestedBatchesMax = Math.toIntExact(ingestBytes / BATCH_FOOTPRINT_BYTES);
@@ -69,12 +71,14 @@ public final class BulkAccess {
     this.clock = clock;
   }
 
-  /// @param notAfter asked for each batch: the greatest timestamp at which it may be written
+  /// @param notAfter called for each batch; supplies the highest timestamp at which it may be
+  ///     written
   public KeyLoad load(LongSupplier notAfter) {
     return new ShardedLoad(this, notAfter, false);
   }
 
-  /// Opens a load of distinct keys that others may read and write; only if {@link #ingests}.
+  /// Opens a load of distinct keys that other clients may read and write concurrently. Requires
+  /// {@link #ingests}.
   public KeyLoad loadVisible() {
     return new ShardedLoad(this, () -> Long.MAX_VALUE, true);
   }
@@ -84,7 +88,7 @@ public final class BulkAccess {
     return ingestedBatchesMax > 0 && level() >= Levels.SPLITS;
   }
 
-  /// Reserves the memory of one batch that is to be ingested, if there is any.
+  /// Tries to reserve the memory for one ingested batch.
   boolean reserveBatch() {
     return ingests() && ingestedBatches.tryAcquire();
   }
@@ -93,12 +97,12 @@ public final class BulkAccess {
     ingestedBatches.release(count);
   }
 
-  /// Returns the level of compatibility that the cluster works at.
+  /// Returns the cluster version.
   public int level() {
     return Levels.of(calls.map().state());
   }
 
-  /// Returns whether there may be keys of a prefix that have no distribution part.
+  /// Returns whether keys with this prefix and no distribution part may exist.
   public boolean mayHave(byte[] prefix) {
     Call call =
         Call.newBuilder()
@@ -121,7 +125,8 @@ public final class BulkAccess {
     return found.getItemsCount() > 0 || found.getMore();
   }
 
-  /// Returns about how many bytes the keys of some prefixes take, in one replica of each shard.
+  /// Returns the approximate size of the keys with the given prefixes, counting one replica of each
+  /// shard.
   public long bytesOf(List<byte[]> prefixes) {
     long bytes = 0;
     for (int from = 0; from < prefixes.size(); from += PREFIXES_MAX) {
@@ -150,12 +155,12 @@ public final class BulkAccess {
     });
   }
 
-  /// What a scan reads.
+  /// The key range and timestamp of a scan.
   ///
-  /// @param part the distribution part of all keys in it, so that one shard is asked; null to ask
-  ///   all
+  /// @param part the distribution part that all keys in the range share, so that only one shard is
+  ///     read; null to read all shards
   /// @param readAt a timestamp at which a transaction has read the range
-  /// @param followerRead whether the nearest replica is asked first
+  /// @param followerRead whether the nearest replica is tried first
   public record Range(
       byte[] start, byte[] end, byte @Nullable [] part, long readAt, boolean followerRead) {
     // Not compact: javac drops the annotation of an array parameter of a compact constructor.
@@ -169,10 +174,9 @@ public final class BulkAccess {
     }
   }
 
-  /// Has the shards of a range evaluate a fragment.
+  /// Starts a scan in which the shards of a range evaluate a fragment.
   ///
-  /// @param shares tells the scan's thread what holds the room for the page that it looks at next
-  ///
+  /// @param shares supplies, on the scan's thread, the memory reservation for the next page
   /// @param pusher reads keys in the transaction, which pushes or resolves the intents on them
   public RunningScan scan(
       Range range,
@@ -191,8 +195,8 @@ public final class BulkAccess {
 
   /// Removes all keys of a range within one storage id.
   ///
-  /// @throws HalcyonException with `OutOfRange` as long as one of them may be read at `readUntil`,
-  ///   or while tokens move: it is to be done again later
+  /// @throws HalcyonException with `OutOfRange` while any of the keys may be read at `readUntil`,
+  ///     or while tokens move; the caller should retry later
   public void drop(byte[] start, byte[] end, long readUntil) {
     Call call =
         Call.newBuilder()
@@ -225,12 +229,12 @@ public final class BulkAccess {
         .build();
   }
 
-  /// Returns whether a request has time left for another try.
+  /// Returns whether a request has time left for a retry.
   boolean mayRepeat(ShardLoadRequest request) {
     return clock.millis() - request.getRequestId().getCreatedMillis() < CALL_TIMEOUT.toMillis();
   }
 
-  /// Sends pairs of one shard; tries of the same request take effect once.
+  /// Sends a batch of pairs to one shard. Retries of the same request take effect once.
   CompletableFuture<CallResult> send(ShardLoadRequest request, int shard, long epoch) {
     return calls.ask(
         OpKind.WRITE_CALL, Call.newBuilder().setShardLoad(request).build(), shard, epoch);

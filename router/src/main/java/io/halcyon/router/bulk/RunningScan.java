@@ -42,19 +42,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One scan: asks all its shards at once, and each for its next page while the last one is looked
-/// at, as far as the router has room for pages ahead. Without room it asks for one page at a time,
-/// when that is needed.
+/// One pushed-down scan. It reads all its shards in parallel and prefetches each shard's next page,
+/// within the router's prefetch budget. When the budget is exhausted, it requests one page at a
+/// time, on demand.
 ///
-/// When tokens move, what was left of a shard is read from the same key on at those that own its
-/// tokens then, and only for these (docs/internals/mvcc-storage.md#garbage-collection).
+/// When tokens move, the rest of a shard's range is read from the same key at the new owners,
+/// restricted to the tokens of the original shard
+/// (docs/internals/mvcc-storage.md#garbage-collection).
 ///
 /// Owned by one thread, except {@link #cancel}.
 public final class RunningScan implements ShardScan {
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
 
-  /// So often a shard may refuse a part before a newer ring says who has it.
+  /// How often a shard may respond `NotOwner` before a newer ring names the new owner.
   private static final int REFUSALS_MAX = 50;
 
   private final ShardCalls calls;
@@ -74,18 +75,18 @@ public final class RunningScan implements ShardScan {
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private Consumer<PageCounts> onPage = _ -> {};
 
-  /// A page that has come, or the failure that came instead.
+  /// A shard's response: a page or a failure.
   private record Answered(
       @Nullable Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
 
   private record Page(Part part, ShardFragmentResponse told) {}
 
-  /// What is left of the range on a shard.
+  /// The remaining range to read on one shard.
   private static final class Part {
     final int shard;
     final ShardMap map;
 
-    /// Null for all that the shard owns by the map.
+    /// Null for all tokens that the shard owns in `map`.
     final @Nullable TokenSet tokens;
 
     ByteString start;
@@ -132,7 +133,7 @@ public final class RunningScan implements ShardScan {
 
   private void askAhead() {
     Share share = shares.get();
-    // A page that has come cannot wait for room any more.
+    // A prefetched page cannot wait for memory once it has arrived.
     while (!unasked.isEmpty() && (share == null || !share.crowded()) && pagesAhead.tryAcquire()) {
       permits++;
       ask(unasked.remove(), null);
@@ -204,7 +205,7 @@ public final class RunningScan implements ShardScan {
     onPage = listener;
   }
 
-  /// Returns the next page that a shard has evaluated; one at least is still to come.
+  /// Returns the next page from any shard. At least one page must be outstanding.
   private Page page() {
     while (true) {
       Share share = shares.get();
@@ -235,7 +236,7 @@ public final class RunningScan implements ShardScan {
     }
   }
 
-  /// Returns null if the part is to be asked again.
+  /// Returns null if the part must be requested again.
   private @Nullable Page evaluated(Answered answered, @Nullable Share share) {
     Part part = answered.part;
     if (answered.failure instanceof HalcyonException e) {
@@ -268,7 +269,7 @@ public final class RunningScan implements ShardScan {
     return new Page(part, page);
   }
 
-  /// Hands what is left of a part to those who own it now.
+  /// Reassigns the rest of a part to the shards that own its tokens now.
   private void follow(Part part) {
     meter.inVain();
     ShardMap map = calls.mapAfter(part.refusals++);
@@ -300,7 +301,8 @@ public final class RunningScan implements ShardScan {
     }
   }
 
-  /// Of a node of an earlier release, which would tell rows twice.
+  /// The error for a node of an older release, which ignores the token filter and would return rows
+  /// twice.
   private static SqlError moved() {
     return new SqlError(
             SqlState.SERIALIZATION_FAILURE, "rows moved to another shard while they were read")
@@ -315,8 +317,8 @@ public final class RunningScan implements ShardScan {
     return failure.getHint().isEmpty() ? error : error.withHint(failure.getHint());
   }
 
-  /// Pushes the transactions that have intents in the range, and gives them time. A large commit
-  /// takes minutes, so this wait, like one for a lock, ends only with the statement or transaction.
+  /// Pushes the transactions that have intents in the range, then backs off. A large commit takes
+  /// minutes, so this wait, like a lock wait, ends only with the statement or transaction.
   private void unblock(Part part, ShardFragmentResponse page) {
     try (WaitTimer timer = RunningStatement.waitTimer(LockKind.INTENT)) {
       timer.waiting();
@@ -328,7 +330,7 @@ public final class RunningScan implements ShardScan {
     part.pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
   }
 
-  /// Makes the call under way fail, or the next one. Any thread.
+  /// Fails the call in progress, or the next one. Callable from any thread.
   public void cancel() {
     Failure failure =
         new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");

@@ -21,12 +21,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// One load: gathers the keys of each shard into batches, and keeps a few batches in flight.
+/// One bulk load. It buffers each shard's keys into batches and keeps a few batches in flight.
 ///
-/// A small batch becomes a log entry. One that can reserve memory grows on, and is ingested as an
-/// SST file (docs/internals/ingestion.md). Owned by one thread.
+/// A small batch becomes a log entry. A batch that can reserve memory keeps growing and is ingested
+/// as an SST file (docs/internals/ingestion.md). Owned by one thread.
 final class ShardedLoad implements KeyLoad {
-  /// A larger batch makes a larger entry, which others in the shard wait behind.
+  /// A larger batch makes a larger log entry, which delays the shard's other writes.
   private static final int LOGGED_BYTES = 256 << 10;
 
   /// Within the nodes' limits for one call.
@@ -50,14 +50,14 @@ final class ShardedLoad implements KeyLoad {
   private final Map<Integer, Batch> gathered = new HashMap<>();
   private final Deque<Sent> inFlight = new ArrayDeque<>();
 
-  /// The pairs of batches that their shards no longer own.
+  /// The pairs of batches that were rejected because their shards no longer own them.
   private final Deque<byte[]> refused = new ArrayDeque<>();
 
   private ShardMap map;
   private int refusals;
   private int reservations;
 
-  /// @param visible whether others may read and write the keys
+  /// @param visible whether other clients may read and write the keys concurrently
   ShardedLoad(BulkAccess loads, LongSupplier notAfter, boolean visible) {
     this.notAfter = notAfter;
     this.loads = loads;
@@ -141,7 +141,8 @@ final class ShardedLoad implements KeyLoad {
     try {
       var _ = RunningStatement.during(Phase.WRITE, () -> ShardCalls.await(sent.answer));
     } catch (HalcyonException e) {
-      // A split or a token move has interrupted a try. The same request id finds its outcome.
+      // A split or a token move has interrupted an attempt. A retry with the same request id finds
+      // its outcome.
       boolean uncertain = e.failure() instanceof Failure.Ambiguous && loads.mayRepeat(sent.request);
       if (!uncertain && !(e.failure() instanceof Failure.NotOwner)) {
         throw e;
@@ -162,7 +163,7 @@ final class ShardedLoad implements KeyLoad {
   }
 
   private void awaitNewerMap() {
-    // By a new ring each shard may refuse once what was gathered by the old one.
+    // After a ring change, each shard may reject one batch that was built with the old ring.
     if (++refusals > ROUNDS_MAX + map.ringShards().size()) {
       throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
     }

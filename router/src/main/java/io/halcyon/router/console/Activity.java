@@ -13,7 +13,7 @@ import io.halcyon.txn.record.Key;
 import java.io.IOException;
 import java.util.Locale;
 
-/// What this router's clients do, as the console's page wants it: `running` and `slow` statements,
+/// Renders this router's client activity as JSON for the console: `running` and `slow` statements,
 /// each with its `millis` by phase, and `conflicts`. Thread-safe.
 public record Activity(StatementLog statements, Recent<Conflict> conflicts, KeyNames keys) {
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON document that is gathered from the cluster on demand. However many browsers ask, one
-/// gathering runs at a time, and its result is reused for a while. Thread-safe.
+/// A JSON document that is collected from the cluster on demand and cached briefly. Concurrent
+/// requests share one collection. Thread-safe.
 final class CachedPage implements Supplier<HttpPage> {
   private static final long WAIT_SECONDS_MAX = 12;
   private static final HttpPage LATE =

@@ -26,10 +26,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/// Writes a cluster as the console's page wants it: `clusterId`, `ringEpoch`, `findings`, `nodes`,
-/// `shards`, `ring` (entries `[from, to, shard, goal]`, ends as parts of the whole, from 0 to 1),
+/// Renders a cluster as JSON for the console: `clusterId`, `ringEpoch`, `findings`, `nodes`,
+/// `shards`, `ring` (entries `[from, to, shard, goal]`, with bounds as fractions from 0 to 1),
 /// `hot` virtual nodes, `events`, `decisions` about splits and merges, `clusterVersion`, the
-/// `releases` of nodes and routers, and `change` while tokens are to move.
+/// `releases` of nodes and routers, and `change` while a ring change is in progress.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
@@ -119,7 +119,7 @@ final class ClusterJson {
 
   private void hot() throws IOException {
     record Vnode(int shard, long token) {}
-    // Followers serve stale reads, and a leader of a moment ago has its count still.
+    // Sums all replicas: followers serve stale reads, and a recent leader still reports its rate.
     Map<Vnode, Double> rates = new HashMap<>();
     for (ReplicaStatus replica : replicas) {
       for (VnodeLoad load : replica.getLoad().getVnodesList()) {

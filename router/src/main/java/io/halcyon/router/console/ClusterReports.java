@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Gathers the histories of all processes and the activity of all routers. Thread-safe; blocks for
-/// a few seconds at most.
+/// Collects the metric histories of all processes and the activity of all routers. Thread-safe;
+/// blocks for a few seconds at most.
 public final class ClusterReports {
   private static final String NOT_FINALIZED =
       "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
@@ -36,10 +36,10 @@ public final class ClusterReports {
   private final Siblings routers;
   private final Function<String, MetricHistory> nodes;
 
-  /// Kept between calls, so that a process's history stays on the page when it fails.
+  /// Retained between calls, so that a process's history stays on the page when the process fails.
   private final Map<ProcessKey, ProcessHistory> processes = new HashMap<>(); // guarded by this
 
-  /// @param routers all but this one
+  /// @param routers the peer routers, without this one
   /// @param nodes fetches the history of the node at an address, or throws
   public ClusterReports(
       Supplier<ClusterState> state,
@@ -120,7 +120,7 @@ public final class ClusterReports {
         unanswered(others.silent()));
   }
 
-  /// Returns the warning about servers that have not answered, if there are any.
+  /// Returns the warning about servers that did not respond, if there are any.
   static List<String> unanswered(List<String> servers) {
     return servers.isEmpty()
         ? List.of()

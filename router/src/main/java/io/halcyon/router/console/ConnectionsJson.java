@@ -21,9 +21,10 @@ final class ConnectionsJson {
   private ConnectionsJson() {}
 
   static String of(Sessions sessions, PhysicalClock clock) {
-    // Routers that answer do so at once; waiting for the others must not add to the durations.
+    // Read the clock first: healthy routers respond at once, and waiting for the others must not
+    // add to the durations.
     long nowMillis = clock.millis();
-    // In parallel, because each waits for a router that does not answer.
+    // Run both in parallel, because each waits for any unresponsive router.
     var pending = CompletableFuture.supplyAsync(sessions::list, Thread::startVirtualThread);
     Map<Integer, SortedSet<Integer>> blockers = sessions.blockers();
     Sessions.Listing listing = pending.join();

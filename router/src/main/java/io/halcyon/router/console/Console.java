@@ -29,9 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the console: `/` and the documents that it fetches. The overview has no statements, names
-/// or keys and changes nothing, so it is as public as the metrics. The rest is for those who may
-/// administer the cluster. Thread-safe.
+/// Serves the console: `/` and the documents that it fetches. The overview is read-only and has no
+/// statements, names or keys, so it is as public as the metrics. Everything else requires
+/// administrative privileges. Thread-safe.
 public final class Console {
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SHORT_LIFETIME = Duration.ofSeconds(1);
@@ -97,7 +97,7 @@ public final class Console {
     return ClusterJson.of(cluster, findings, events.events());
   }
 
-  /// Adds the pages that are for anybody.
+  /// Adds the pages that need no authentication.
   public void addOverview(HttpEndpoints.Builder pages) {
     pages.page("/", resource("console.html", "text/html"));
     pages.page("/console.css", resource("console.css", "text/css"));
@@ -136,7 +136,7 @@ public final class Console {
     return HttpPage.text(failure instanceof Failure.Invalid ? 409 : 503, failure.message() + "\n");
   }
 
-  /// Returns what lets superusers in, by their passwords.
+  /// Returns a gate that admits superusers by password.
   public static HttpEndpoints.Gate superusers(Access access) {
     return (login, from) -> {
       if (login == null) {
@@ -146,7 +146,7 @@ public final class Console {
         access.require(access.admit(login, from), Area.ADMINISTRATION);
         return Optional.empty();
       } catch (SqlError refused) {
-        // Also for want of privileges: only then a browser asks for another name.
+        // Also 401 for missing privileges: only then does a browser prompt for another user name.
         return Optional.of(HttpPage.text(401, refused.getMessage() + "\n"));
       } catch (HalcyonException e) {
         return Optional.of(failed(e.failure()));
@@ -166,7 +166,7 @@ public final class Console {
     }
   }
 
-  /// Caches only the database that was last asked for.
+  /// Caches only the most recently requested database.
   private synchronized CachedPage tables(String database) {
     if (tables == null || !tablesDatabase.equals(database)) {
       tablesDatabase = database;

@@ -8,7 +8,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// What the console's documents have in common.
+/// JSON-writing functions shared by the console's documents.
 final class Json {
   private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -47,7 +47,7 @@ final class Json {
     json.writeArray(items.toArray(String[]::new), 0, items.size());
   }
 
-  /// The newest first, each with its time as `atMillis`.
+  /// Writes the events, the newest first, each with its time as `atMillis`.
   static <T> void dated(JsonGenerator json, String name, Recent<T> items, Fields<T> fields)
       throws IOException {
     objects(

@@ -7,7 +7,7 @@ import io.halcyon.rpc.monitor.MetricSampler;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// What this router contributes to the console of any router. Thread-safe.
+/// Produces this router's report for the console of any router. Thread-safe.
 public record LocalReports(Supplier<RouterName> name, MetricSampler sampler, Activity activity)
     implements Function<GetConsoleReport, ConsoleReport> {
   @Override

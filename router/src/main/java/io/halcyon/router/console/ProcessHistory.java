@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The samples that this router has fetched from one process, for an hour. Not thread-safe.
+/// The last hour of samples that this router has fetched from one process. Not thread-safe.
 final class ProcessHistory {
   private static final long KEPT_MILLIS = MetricSampler.SAMPLES_MAX * MetricSampler.INTERVAL_MILLIS;
 
@@ -34,7 +34,7 @@ final class ProcessHistory {
     return address;
   }
 
-  /// Forgets the last answer and the samples that are too old.
+  /// Discards the previous response and the expired samples.
   void beginRound(long nowMillis) {
     answer = null;
     byEnd.headMap(nowMillis - KEPT_MILLIS).clear();
@@ -48,7 +48,7 @@ final class ProcessHistory {
     }
   }
 
-  /// Returns null if the process has not answered in this round.
+  /// Returns the response of this round; null if the process has not responded.
   @Nullable MetricHistory answer() {
     return answer;
   }

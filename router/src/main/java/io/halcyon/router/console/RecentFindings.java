@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a health check that needs SQL for the overview, which anybody may ask for and which must
-/// load while SQL is slow. One run is under way at a time, and its findings are reused for a while.
-/// Thread-safe.
+/// Runs and caches a health check that needs SQL. The overview needs no authentication and must
+/// load while SQL is slow, so only one run is in progress at a time and its findings are reused
+/// briefly. Thread-safe.
 final class RecentFindings {
   private static final long WAIT_MILLIS = 1_000;
 
-  /// How long findings are still shown while the run that replaces them is slow.
+  /// How long expired findings are still shown while their refresh is running.
   private static final Duration OVERDUE_MAX = Duration.ofSeconds(10);
 
   private record Result(List<Finding> findings, long endNanos) {}

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The documents about SQL: the first `rows` of a `total`, and `warnings`. They come from the same
-/// views that an operator queries, so the two agree. Thread-safe; blocks.
+/// Produces the console's documents about SQL: the first `rows` of a `total`, and `warnings`. They
+/// come from the same views that an operator queries, so the two agree. Thread-safe; blocks.
 public final class SqlReports {
   /// To a session without a role, `pg_roles` shows the first role under the session's name.
   private static final String STATEMENTS =
@@ -97,9 +97,9 @@ public final class SqlReports {
     }
   }
 
-  /// Also lists all `databases`, and names the `database` that is shown.
+  /// Returns the table statistics of a database, the name of that `database`, and all `databases`.
   ///
-  /// @param name of the database; the first one is shown if it is empty or has been dropped
+  /// @param name the database; if it is empty or has been dropped, the default database is shown
   String tables(String name) {
     CatalogSnapshot snapshot = catalog.get().whole();
     DatabaseDescriptor named = snapshot.database(name);

@@ -1,5 +1,5 @@
 /// The web console on the router's HTTP ports. Topology and load are public, like `/metrics`.
-/// Statements, names, keys and controls are for those who may administer the cluster.
+/// Statements, names, keys and controls require administrative privileges.
 ///
 /// Start reading at {@link io.halcyon.router.console.Console}.
 @NullMarked

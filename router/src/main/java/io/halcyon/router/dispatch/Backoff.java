@@ -3,8 +3,8 @@ package io.halcyon.router.dispatch;
 import io.halcyon.core.runtime.Randomness;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Pauses between tries: exponential, capped, with equal jitter (half fixed, half random), so that
-/// operations that failed together do not come back together. Thread-safe and lock-free.
+/// Capped exponential backoff with equal jitter (half fixed, half random), so that operations that
+/// failed together do not retry together. Thread-safe and lock-free.
 public final class Backoff {
   // SplitMix64 (Steele et al., OOPSLA 2014): one atomic addition per draw, shared by all threads.
   private static final long GAMMA = 0x9E3779B97F4A7C15L;
@@ -19,7 +19,7 @@ public final class Backoff {
     this.maxNanos = config.backoffMax().toNanos();
   }
 
-  /// Returns the pause before a retry, in nanoseconds.
+  /// Returns the delay before a retry, in nanoseconds.
   ///
   /// @param retry 0 for the first
   public long nanos(int retry) {
@@ -28,7 +28,7 @@ public final class Backoff {
     return full - half + Math.floorMod(draw(), half + 1);
   }
 
-  /// Returns an unpredictable number that is not negative.
+  /// Returns a non-negative pseudo-random number.
   public int spread() {
     return (int) (draw() & Integer.MAX_VALUE);
   }

@@ -6,10 +6,10 @@ import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the end of an operation: exactly one call, on an event loop or on the caller's thread,
-/// so it must not block.
+/// The callback for an operation's result. It is called exactly once, on an event loop or on the
+/// caller's thread, so it must not block.
 public interface Completion {
-  /// @param body the answer's body; owned by the receiver
+  /// @param body the response body; owned by the receiver
   void ok(byte[] body);
 
   void failed(Failure failure);
@@ -19,19 +19,19 @@ public interface Completion {
     return TraceSpan.NONE;
   }
 
-  /// Returns whether anybody still waits; if not, no further try is made.
+  /// Returns whether the caller still waits for the result. If not, the operation is not retried.
   default boolean wanted() {
     return true;
   }
 
-  /// Returns what holds the room for a large answer, which only a read may have; null if there is
-  /// to be no waiting for that.
+  /// Returns the memory reservation for a large response, which only a read may have; null if the
+  /// operation must not wait for memory.
   default @Nullable Share share() {
     return null;
   }
 
-  /// Returns the completion of a part of this one's work: it has the same share, and is wanted as
-  /// long as this one is.
+  /// Returns a completion for a sub-request. It shares this completion's reservation and is wanted
+  /// as long as this one is.
   default Completion part(Consumer<byte[]> answered, Consumer<Failure> refused) {
     Completion whole = this;
     return new Completion() {

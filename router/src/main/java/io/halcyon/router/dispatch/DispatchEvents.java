@@ -1,14 +1,14 @@
 package io.halcyon.router.dispatch;
 
-/// What the dispatcher tells its metrics. Called on hot paths by many threads.
+/// The events that the dispatcher reports to its metrics. Called on hot paths by many threads.
 public interface DispatchEvents {
-  /// An operation is about to be sent again.
+  /// An operation is about to be retried.
   void retried(RetryCause cause);
 
-  /// An operation found no believed leader for its shard.
+  /// An operation found no cached leader for its shard.
   void leaderMissed();
 
-  /// A large write has to wait for others to the same node.
+  /// A large write is queued behind other large writes to the same node.
   void heldBack();
 
   /// Counts nothing.

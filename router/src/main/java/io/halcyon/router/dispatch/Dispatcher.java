@@ -17,33 +17,33 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends operations to their shards' leaders and retries what may be retried until the operation's
+/// Sends operations to their shards' leaders and retries retryable failures until the operation's
 /// deadline.
 ///
-/// | a try ends with | then |
+/// | an attempt ends with | then |
 /// |---|---|
-/// | an answer | done; the node is remembered as the leader |
-/// | a large answer without room, here or at the node | it is dropped, and asked for again when there is room here (docs/internals/admission-control.md#large-messages) |
-/// | NotLeader | ask the hinted node at once, else the next replica after a pause |
-/// | NotOwner | locate anew with a newer ring; a fixed shard fails, its caller splits anew |
-/// | Unavailable, Corrupted, broken stream | the next replica after a pause |
-/// | Overloaded | the same node after the pause it named |
-/// | no answer in the try's time | the next replica at once, with twice the time |
-/// | Ambiguous | the same request id again after a pause: the shard remembers outcomes (T3) |
+/// | a response | done; the node is cached as the leader |
+/// | a large response without memory for it, here or at the node | drop it, and request it again once memory is reserved here (docs/internals/admission-control.md#large-messages) |
+/// | NotLeader | the hinted node at once, else the next replica after a backoff |
+/// | NotOwner | locate the token again with a newer ring; an operation for a fixed shard fails, and its caller splits the work again |
+/// | Unavailable, Corrupted, broken stream | the next replica after a backoff |
+/// | Overloaded | the same node after the delay that it specified |
+/// | a timeout | the next replica at once, with twice the timeout |
+/// | Ambiguous | the same request id again after a backoff: the shard deduplicates it (T3) |
 /// | anything else | done, failed |
 ///
-/// A large write first waits for its turn at the node's {@link WriteWindow}.
+/// A large write first queues in the node's {@link WriteWindow}.
 ///
-/// A write is retried only because it carries a request id. When the deadline passes it ends
-/// `Ambiguous` if a try of it may have been applied, else `DeadlineExceeded`.
+/// A write can be retried only because it carries a request id. At the deadline it fails with
+/// `Ambiguous` if any attempt may have been applied, otherwise with `DeadlineExceeded`.
 ///
-/// Thread-safe; never blocks: pauses are timers of the event loop.
+/// Thread-safe; never blocks: backoffs are timers on the event loop.
 public final class Dispatcher {
-  // More redirects in a row than this mean that nodes disagree: pause between them.
+  // More consecutive redirects than this mean that nodes disagree, so further ones back off.
   private static final int REDIRECTS_AT_ONCE = 3;
   private static final int PAUSES_BEFORE_REFRESH = 8;
   private static final int PAUSES_AVOIDING_SILENT = 12;
-  // A large write is late after this part of a try's time.
+  // A large write counts as slow once it has taken the attempt timeout divided by this.
   private static final int LATE = 4;
 
   private final ClusterView view;
@@ -77,17 +77,18 @@ public final class Dispatcher {
     this.events = events;
   }
 
-  /// Says who clears transactions out of the way of single operations; they are waited for without.
+  /// Sets the resolver for transactions that block single operations. Without one, a blocked
+  /// operation only backs off and retries.
   public void unblockBy(Unblocker clearing) {
     unblocker = clearing;
   }
 
-  /// Says where this router is, by labels as nodes have them.
+  /// Sets this router's locality labels, which are compared with the nodes' labels.
   public void locatedAt(Map<String, String> labels) {
     near = new NearReplicas(labels);
   }
 
-  /// Sends an operation to the owner of a token, wherever the ring puts it at each try.
+  /// Sends an operation to the owner of a token, which is looked up again for each attempt.
   public void sendByToken(Operation operation, long token) {
     operation.byToken = true;
     operation.token = token;
@@ -95,8 +96,8 @@ public final class Dispatcher {
     attempt(operation);
   }
 
-  /// Sends an operation to one shard under one epoch. Fails with `NotOwner` when the ring has moved
-  /// on: then the caller splits its work anew.
+  /// Sends an operation to one shard under one epoch. Fails with `NotOwner` if the ring has
+  /// changed; the caller must then split its work again.
   public void sendToShard(Operation operation, int shard, long epoch) {
     operation.byToken = false;
     operation.shard = shard;
@@ -105,9 +106,9 @@ public final class Dispatcher {
     attempt(operation);
   }
 
-  /// Calls `then` with the current shard map: at once for round 0 if there is a ring, else after a
-  /// pause that grows with the round and in which a newer map may have arrived. Callers that split
-  /// work over shards come back with the next round when a shard says `NotOwner`.
+  /// Calls `then` with the current shard map. In round 0 it does so at once if there is a ring.
+  /// Otherwise it first backs off, for longer in each round, so that a newer map can arrive. A
+  /// caller that splits work over shards calls again with the next round after `NotOwner`.
   ///
   /// @param failed called instead if the deadline passes first
   public void withMap(
@@ -157,7 +158,7 @@ public final class Dispatcher {
     return view;
   }
 
-  /// Makes the next try, or ends the operation.
+  /// Starts the next attempt, or fails the operation.
   void attempt(Operation operation) {
     long remaining = operation.deadlineNanos - clock.monotonicNanos();
     if (remaining <= 0
@@ -168,7 +169,7 @@ public final class Dispatcher {
     }
     ShardRoute route = locate(operation);
     if (route == null && !operation.byToken && view.current().hasRing()) {
-      // The shard has ended.
+      // The shard no longer exists.
       notOwner(
           operation,
           new Failure.NotOwner(new ShardId(operation.shard), new Epoch(view.current().epoch())));
@@ -181,7 +182,7 @@ public final class Dispatcher {
     operation.route = route;
     long owned = view.current().ownedEpoch(operation.shard);
     if (!operation.byToken && owned > operation.epoch) {
-      // Found out without asking: the shard owns something else by now.
+      // The cached map already shows that the shard's ownership has changed.
       notOwner(operation, new Failure.NotOwner(new ShardId(operation.shard), new Epoch(owned)));
       return;
     }
@@ -258,8 +259,8 @@ public final class Dispatcher {
     }
     events.leaderMissed();
     int turn = operation.attempts == 0 ? backoff.spread() : operation.attempts;
-    // A silent node costs a whole timeout, but the signs may be stale, so it is not avoided for
-    // ever.
+    // An unresponsive node costs a whole timeout. The information may be stale, though, so the node
+    // is not avoided forever.
     return operation.pauses >= PAUSES_AVOIDING_SILENT
         ? route.replica(turn)
         : route.replicaAvoiding(turn, node -> route.silent(node) || view.current().isDown(node));
@@ -268,11 +269,11 @@ public final class Dispatcher {
   private int attemptMillis(Operation operation, long remainingNanos) {
     long limit = config.attemptTimeout().toNanos() << Math.min(operation.timeouts, 10);
     long nanos = Math.min(remainingNanos, limit);
-    // Rounded up: a try must not be given 0 ms.
+    // Round up: an attempt must not get a timeout of 0 ms.
     return Math.clamp((nanos + 999_999) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
-  /// A try has failed; called by its operation on an event loop.
+  /// Handles a failed attempt. Called by the operation, on an event loop.
   void failed(Operation operation, Failure failure, boolean sent) {
     boolean writes = operation.kind.writes();
     switch (failure) {
@@ -309,7 +310,8 @@ public final class Dispatcher {
     }
   }
 
-  /// Takes room for an answer. If there is none, the operation waits for it and is tried again.
+  /// Tries to reserve memory for a response. On failure the operation waits for the memory and is
+  /// then retried.
   boolean hasRoom(Operation operation, int bytes) {
     Share share = operation.completion.share();
     int lacking = bytes - operation.roomBytes;
@@ -333,8 +335,8 @@ public final class Dispatcher {
     return false;
   }
 
-  /// Returns why a transaction should not begin to write so many bytes now; null if it may. Its
-  /// commit would go on waiting for its turn when its client has given up.
+  /// Returns the failure if a transaction should not start a write of this size now, otherwise
+  /// null. Its commit would still be queued in a write window after the client has given up.
   public @Nullable Failure refusalOfWrite(int bytes) {
     if (bytes <= Room.SMALL_BYTES) {
       return null;
@@ -345,7 +347,7 @@ public final class Dispatcher {
         : null;
   }
 
-  /// Returns the room for large messages of this router.
+  /// Returns this router's memory pool for large messages.
   public Room room() {
     return room;
   }
@@ -357,7 +359,7 @@ public final class Dispatcher {
         && operation.askedAnyReplica()
         && route.leader() != 0
         && route.leader() != operation.asked) {
-      // A follower that lags knows the leader no better than this router does.
+      // A lagging follower's leader hint is no better than this router's cached leader.
       again(operation, RetryCause.NOT_LEADER, failure);
       return;
     }
@@ -399,7 +401,7 @@ public final class Dispatcher {
         failure,
         known -> {
           if (known) {
-            // The shard, or the anchor, has made it wait already.
+            // No backoff: the request has already waited at the shard or at the anchor.
             again(operation, RetryCause.BLOCKED, failure);
           } else {
             pause(operation, RetryCause.BLOCKED, failure, 0);
@@ -469,7 +471,8 @@ public final class Dispatcher {
     }
   }
 
-  /// Ends an operation with a failure that says that its last try had no effect.
+  /// Fails an operation whose last attempt had no effect. The failure becomes `Ambiguous` if an
+  /// earlier attempt may have been applied.
   static void giveUp(Operation operation, Failure failure) {
     end(operation, operation.uncertain ? ambiguous(failure) : failure);
   }

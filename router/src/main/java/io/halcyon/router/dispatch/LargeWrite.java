@@ -6,11 +6,11 @@ import io.halcyon.rpc.FrameConnection;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// One try of a large write, which goes through its node's {@link WriteWindow} and tells that how
-/// it has fared.
+/// One attempt of a large write. It passes through its node's {@link WriteWindow} and reports its
+/// outcome to the window.
 ///
-/// @param believed the leader as the route had it when the node was chosen
-/// @param sending sends the operation, with who is to be told of its end
+/// @param believed the cached leader at the time when the node was chosen
+/// @param sending sends the operation with the given reply handler
 record LargeWrite(
     Dispatcher dispatcher,
     Operation operation,
@@ -37,7 +37,7 @@ record LargeWrite(
           @Override
           public void failed(Failure failure, boolean sent) {
             try {
-              // First, so that those who wait see what this has found out about the leader.
+              // Do this first, so that queued writes see the updated leader cache.
               operation.failed(failure, sent);
             } finally {
               switch (failure) {

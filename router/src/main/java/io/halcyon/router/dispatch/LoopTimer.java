@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks on an event loop after a pause. A task that throws is reported rather than lost, as
-/// it would be in a future that nobody looks at.
+/// Runs tasks on an event loop after a delay. An exception from a task is logged, whereas an unread
+/// future would hide it.
 public final class LoopTimer {
   private static final Logger log = LoggerFactory.getLogger(LoopTimer.class);
 

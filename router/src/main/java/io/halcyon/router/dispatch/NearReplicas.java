@@ -25,7 +25,7 @@ final class NearReplicas {
     this.labels.values().removeIf(String::isEmpty);
   }
 
-  /// @param turn decides among replicas that are equally near
+  /// @param turn breaks ties between equally near replicas
   long choose(ShardMap map, ShardRoute route, int turn, long nowNanos) {
     Map<Long, Long> byNode = scoresOf(map);
     long nearest = route.candidate(turn);

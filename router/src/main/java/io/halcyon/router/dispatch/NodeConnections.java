@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/// The batching streams to the nodes, opened when first needed. Usually one for each node, because
-/// batches only form among operations that share a stream. Follows the view: a node that has left
-/// or moved loses its old stream.
+/// The batching streams to the nodes, opened on first use. There is usually one per node, because
+/// only operations on the same stream are batched. When a node leaves the cluster or changes its
+/// address, its streams are closed.
 ///
-/// Thread-safe; finding a link takes no lock.
+/// Thread-safe; looking up a link takes no lock.
 public final class NodeConnections implements NodeLinks, AutoCloseable {
   /// The streams to one node.
   private record Streams(String address, List<FrameConnection> connections)
@@ -33,7 +33,8 @@ public final class NodeConnections implements NodeLinks, AutoCloseable {
         int offset,
         int length,
         FrameConnection.ReplyHandler handler) {
-      // A shard keeps to one stream, so that its operations can share frames and entries.
+      // A shard always uses the same stream, so that its operations can share frames and log
+      // entries.
       connections
           .get(shard % connections.size())
           .send(kind, shard, epoch, deadlineMillis, body, offset, length, handler);

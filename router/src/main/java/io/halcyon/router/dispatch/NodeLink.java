@@ -3,9 +3,9 @@ package io.halcyon.router.dispatch;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.rpc.FrameConnection;
 
-/// A way to one node; `FrameConnection` is the real one.
+/// A connection to one node; in production it is backed by `FrameConnection`.
 ///
-/// The handler is called exactly once, on an event loop, at the latest when the deadline passes.
+/// The handler is called exactly once, on an event loop, no later than the deadline.
 @FunctionalInterface
 public interface NodeLink {
   void send(

@@ -12,11 +12,11 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.trace.TraceSpan;
 import org.jspecify.annotations.Nullable;
 
-/// One operation on its way: what to send, and where its tries stand. Made by whoever asks, then
-/// given to a {@link Dispatcher} once.
+/// One in-flight request to a shard, with its retry state. The caller creates it and passes it to a
+/// {@link Dispatcher} once.
 ///
-/// The body is a slice that must not change while the operation is under way. Tries follow one
-/// another, so the mutable fields pass from thread to thread with the sends and need no lock.
+/// The body is a slice that must not change while the operation is in flight. Attempts are
+/// sequential, and each send hands the mutable fields to the next thread, so they need no lock.
 public final class Operation implements FrameConnection.ReplyHandler {
   OpKind kind;
   byte[] body;
@@ -25,13 +25,13 @@ public final class Operation implements FrameConnection.ReplyHandler {
   final Completion completion;
   long deadlineNanos;
 
-  /// Whether it waits for room beside its deadline, rather than within it.
+  /// Whether time spent waiting for memory extends the deadline.
   boolean patient;
 
-  /// Whether it waits for its turn among large writes.
+  /// Whether it must pass through its node's write window.
   boolean large;
 
-  /// What it uses of its completion's share.
+  /// The bytes that it has reserved in its completion's reservation.
   int roomBytes;
 
   /// Whether the shard follows from the token and the current ring, or is fixed with its epoch.
@@ -41,10 +41,10 @@ public final class Operation implements FrameConnection.ReplyHandler {
   int shard;
   long epoch;
 
-  /// Whether the first try may go to any replica.
+  /// Whether the first attempt may go to any replica.
   boolean anyReplica;
 
-  /// The parent of the spans of its tries, and what they are called after.
+  /// The parent of the attempts' spans, and the name used for them.
   TraceSpan span;
 
   String name;
@@ -55,7 +55,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
   int timeouts;
   long asked;
 
-  /// Whether an earlier try of a write may have been applied.
+  /// Whether an earlier attempt of a write may have been applied.
   boolean uncertain;
 
   @Nullable ShardRoute route;
@@ -77,34 +77,36 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.large = kind.writes() && length > Room.SMALL_BYTES;
   }
 
-  /// Lets the first try go to the nearest replica: for reads that may be stale.
+  /// Lets the first attempt go to the nearest replica, for reads that may be stale.
   public Operation fromAnyReplica() {
     anyReplica = true;
     return this;
   }
 
-  /// Lets it wait a minute for room for its answer, without that time counting: for an operation
-  /// whose deadline is not a client's.
+  /// Lets the operation wait up to a minute for response memory, and extends its deadline by the
+  /// wait. For operations whose deadline is not a client's.
   public Operation patient() {
     patient = true;
     return this;
   }
 
-  /// Lets it pass its node's window, whatever its kind and its length: for one that stores nothing,
-  /// or whose sender has a window of its own.
+  /// Lets the operation bypass its node's write window, whatever its kind and length. For
+  /// operations that store nothing, or whose sender does its own flow control.
   public Operation outOfTurn() {
     large = false;
     return this;
   }
 
-  /// Has the outcome of a client's write stored with a binding, if the cluster's level allows it.
+  /// Makes the shard store the outcome of a client's write with this request fingerprint, if the
+  /// cluster version allows it.
   public Operation boundTo(RequestBinding binding) {
     unsentBinding = binding;
     return this;
   }
 
-  /// Becomes a BOUND_WRITE if it has a binding and `state` allows that. The level is not known
-  /// before the first try: the router may have no state yet.
+  /// Converts the operation to a BOUND_WRITE if it has a fingerprint and the cluster version in
+  /// `state` allows it. The version is unknown before the first attempt, because the router may
+  /// have no state yet.
   void bindAt(ClusterState state) {
     RequestBinding binding = unsentBinding;
     if (binding != null && Levels.of(state) >= Levels.BOUND_REQUEST_IDS) {
@@ -120,7 +122,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     return anyReplica && attempts == 1;
   }
 
-  /// Traces its tries under another span than its completion's.
+  /// Traces the attempts under `parent` instead of the completion's span.
   public Operation tracedIn(TraceSpan parent, String request) {
     span = parent;
     name = request;

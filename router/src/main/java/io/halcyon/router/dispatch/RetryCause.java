@@ -1,6 +1,6 @@
 package io.halcyon.router.dispatch;
 
-/// Why an operation was sent again.
+/// The reason why an operation was retried.
 public enum RetryCause {
   NOT_LEADER,
   NOT_OWNER,

@@ -19,23 +19,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Calls to shards whose answers are waited for. Thread-safe.
+/// Sends calls to shards on behalf of blocking callers. Thread-safe.
 public final class ShardCalls {
   private final Dispatcher dispatcher;
   private final Duration timeout;
 
-  /// @param timeout of one call, its retries included
+  /// @param timeout the timeout of one call, including its retries
   public ShardCalls(Dispatcher dispatcher, Duration timeout) {
     this.dispatcher = dispatcher;
     this.timeout = timeout;
   }
 
-  /// Returns the current shard map; waits for one.
+  /// Returns the current shard map, waiting for one if necessary.
   public ShardMap map() {
     return mapAfter(0);
   }
 
-  /// Returns a shard map, perhaps a newer one, after a pause that grows with the round.
+  /// Returns a possibly newer shard map, after a backoff that grows with the round.
   public ShardMap mapAfter(int round) {
     CompletableFuture<ShardMap> found = new CompletableFuture<>();
     dispatcher.withMap(
@@ -46,7 +46,7 @@ public final class ShardCalls {
     return await(found);
   }
 
-  /// Runs idempotent calls, and again by a newer map if a shard's ownership has changed.
+  /// Runs idempotent calls, and retries them with a newer map if a shard's ownership has changed.
   public <T> T followingRing(Function<ShardMap, T> work) {
     long deadline = deadline();
     for (int round = 0; ; round++) {
@@ -64,12 +64,12 @@ public final class ShardCalls {
     return dispatcher.nowNanos() + timeout.toNanos();
   }
 
-  /// Asks a shard that is fixed by its epoch. Once the future is cancelled it is not asked again.
+  /// Sends a call to a shard under a fixed epoch. Cancelling the future stops the retries.
   public CompletableFuture<CallResult> ask(OpKind kind, Call call, int shard, long epoch) {
     return ask(kind, call, shard, epoch, null);
   }
 
-  /// The same for a read whose answer needs room.
+  /// Sends a read whose response is charged to a memory reservation.
   public CompletableFuture<CallResult> ask(
       OpKind kind, Call call, int shard, long epoch, @Nullable Share share) {
     byte[] body = call.toByteArray();
@@ -112,7 +112,7 @@ public final class ShardCalls {
     return answered;
   }
 
-  /// Reads keys with intents, which waits for their transactions or has them decided.
+  /// Reads keys that have intents, which waits for their transactions or forces a decision.
   public void decide(List<ByteString> keys, long readAt, int shard, long epoch) {
     Call read =
         Call.newBuilder()
@@ -122,7 +122,7 @@ public final class ShardCalls {
     var _ = await(ask(OpKind.READ_CALL, read, shard, epoch));
   }
 
-  /// Lets time pass.
+  /// Blocks the calling thread for the given time.
   public static void pause(Duration time) {
     try {
       new CompletableFuture<Void>()
@@ -135,9 +135,9 @@ public final class ShardCalls {
     }
   }
 
-  /// Waits for an answer.
+  /// Waits for a response.
   ///
-  /// @throws HalcyonException with the failure that came instead
+  /// @throws HalcyonException if the call failed
   public static <T> T await(CompletableFuture<T> future) {
     try {
       return future.get();

@@ -7,7 +7,7 @@ import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.Locale;
 
-/// The span of one try of an operation.
+/// The trace span of one attempt of an operation.
 record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHandler handler)
     implements FrameConnection.ReplyHandler {
   static TracedAttempt start(

@@ -2,20 +2,22 @@ package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
 
-/// Clears the way of single operations that transactions are in. Thread-safe; never blocks.
+/// Resolves the transactions that block single-key and other non-transactional operations.
+/// Thread-safe; never blocks.
 @FunctionalInterface
 public interface Unblocker {
-  /// Sees whether those in the way are still under way, and clears away what the others have left.
+  /// Checks whether the blocking transactions are still in progress, and resolves the intents and
+  /// locks of those that have ended.
   ///
-  /// @param shard where they are in the way
+  /// @param shard the shard on which they block the operation
   /// @param then called exactly once, on any thread
   void clear(int shard, Failure.Blocked blocked, Cleared then);
 
-  /// Receives the end of it.
+  /// The callback for the end of a resolution.
   @FunctionalInterface
   interface Cleared {
-    /// @param known whether all of them were found to be cleared away, or alive; else it is too
-    ///   early to ask again
+    /// @param known whether every blocker was resolved or found to be alive; if not, the caller
+    ///     should back off before it retries
     void done(boolean known);
   }
 }

@@ -6,41 +6,41 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the bytes of large writes that are on their way to one node; the others wait here, the
-/// one with the nearest deadline first (docs/internals/admission-control.md#large-writes).
+/// Limits the bytes of large writes in flight to one node. Further writes queue here, earliest
+/// deadline first (docs/internals/admission-control.md#large-writes).
 ///
-/// Sent at once they would wait in the stream instead, ahead of all small operations, time out
-/// there, and be sent again. The window halves when a write is shed or late, and grows while it is
-/// full and answers come in time (Chiu and Jain, "Analysis of the Increase and Decrease Algorithms
-/// for Congestion Avoidance", 1989). One write may always be under way.
+/// Without this backpressure they would queue in the stream, ahead of all small operations, time
+/// out there and be retried. The window halves when a write is shed or slow, and grows while it is
+/// full and responses arrive in time (Chiu and Jain, "Analysis of the Increase and Decrease
+/// Algorithms for Congestion Avoidance", 1989). One write may always be in flight.
 ///
-/// Thread-safe; never blocks. Those who have waited are called on the event loop.
+/// Thread-safe; never blocks. Queued writes are called back on the event loop.
 final class WriteWindow {
   static final int BYTES_AT_FIRST = 4 << 20;
   private static final int BYTES_MIN = 256 << 10;
   private static final int BYTES_MAX = 32 << 20;
 
-  /// It grows by this part of what is answered; by all of it if that has taken a third of the time
-  /// that it may, or less.
+  /// The window grows by an acknowledged write's size divided by this, or by the whole size if the
+  /// write took at most a third of the congestion threshold.
   private static final int GROWTH = 8;
 
-  /// An answer's time counts for this part of the mean.
+  /// Each latency sample has a weight of one over this in the moving average.
   private static final int SMOOTHING = 4;
 
-  /// A write that wants its turn. Exactly one of the last three is called.
+  /// A write that needs space in the window. Exactly one of the last three methods is called.
   interface Write {
-    /// Returns whether it is still for this node.
+    /// Returns whether the write should still go to this node.
     boolean stays();
 
-    /// Sends it; the place is to be left when it is answered, or has failed.
+    /// Sends the write. It must release `place` when it gets a response or fails.
     void send(Place place);
 
-    /// It is not for this node any more.
+    /// Called when the write should no longer go to this node.
     void turnAway();
 
-    /// It would not be answered before its deadline any more.
+    /// Called when the write can no longer complete before its deadline.
     ///
-    /// @param usual how long one takes once it is sent
+    /// @param usual the average latency of a write once it is sent
     void tooLate(Duration usual);
   }
 
@@ -59,7 +59,7 @@ final class WriteWindow {
   private long usualNanos;
   private int halvings;
 
-  /// @param late an answer that takes longer is a sign of congestion
+  /// @param late the latency above which a response signals congestion
   WriteWindow(PhysicalClock clock, ScheduledExecutorService loop, Duration late) {
     this.clock = clock;
     this.loop = loop;
@@ -67,7 +67,7 @@ final class WriteWindow {
     this.usualNanos = lateNanos;
   }
 
-  /// What a write has of the window while it is under way.
+  /// The part of the window that an in-flight write occupies.
   final class Place {
     private final int size;
     private final int generation = halvings;
@@ -78,7 +78,7 @@ final class WriteWindow {
       bytes += size;
     }
 
-    /// The node has done the write, or said whom it waits for.
+    /// Releases the permit after the node has applied the write or reported its blockers.
     void answered() {
       long took = clock.monotonicNanos() - sentNanos;
       synchronized (WriteWindow.this) {
@@ -92,7 +92,7 @@ final class WriteWindow {
       leave();
     }
 
-    /// The node has shed the write, or has not answered in time.
+    /// Releases the permit after the node has shed the write or timed out.
     void congested() {
       synchronized (WriteWindow.this) {
         halve();
@@ -100,7 +100,7 @@ final class WriteWindow {
       leave();
     }
 
-    /// Of those that were under way together only the first counts.
+    /// Halves the window, at most once for writes that were in flight together.
     private void halve() {
       if (generation == halvings) {
         halvings++;
@@ -108,7 +108,7 @@ final class WriteWindow {
       }
     }
 
-    /// The write has ended in a way that says nothing about the load.
+    /// Releases the permit without adjusting the window.
     void leave() {
       synchronized (WriteWindow.this) {
         bytes -= size;
@@ -116,15 +116,16 @@ final class WriteWindow {
           return;
         }
       }
-      // Not here: a write may fail as it is sent, and so would the next, and the next.
+      // Not inline: a write may fail synchronously when it is sent, and the calls would recurse
+      // through the whole queue.
       tendAfter(0);
     }
   }
 
-  /// Sends a write now or in its turn.
+  /// Sends a write now, or queues it.
   ///
   /// @param deadlineNanos on the monotonic clock
-  /// @return whether it has to wait
+  /// @return whether the write was queued
   boolean enter(Write write, int size, long deadlineNanos) {
     Place place = null;
     long patience = 0;
@@ -148,7 +149,7 @@ final class WriteWindow {
     return true;
   }
 
-  /// Returns about how long it takes until all that wait now have been sent.
+  /// Returns the estimated time until all currently queued writes have been sent.
   synchronized Duration backlog() {
     double rounds = (double) waitingBytes / Math.max(bytes, bytesMax);
     return Duration.ofNanos((long) (rounds * usualNanos));

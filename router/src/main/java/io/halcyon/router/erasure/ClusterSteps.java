@@ -40,7 +40,7 @@ final class ClusterSteps {
     this.admin = admin;
   }
 
-  /// Returns the state as the system shard's leader has it; the router's own may lag.
+  /// Returns the state from the system shard's leader; the router's cached copy may lag.
   ClusterState state() {
     return admin.changeHistory(HistoryChange.getDefaultInstance(), TIMEOUT);
   }
@@ -70,8 +70,8 @@ final class ClusterSteps {
     return state.getShardsList().stream().filter(shard -> shard.getId() != ShardId.SYSTEM.value());
   }
 
-  /// Does a step on all shards. It counts only if no tokens changed shards meanwhile, since records
-  /// could have passed from a shard that was yet to be visited to one that had been.
+  /// Runs a step on all shards. The step counts only if no tokens changed shards meanwhile, because
+  /// records could have moved from an unvisited shard to a visited one.
   List<String> onShards(EraseRecordsRequest step) {
     List<String> moving = List.of("a split or token move is in progress");
     ClusterState before = state();
@@ -116,8 +116,8 @@ final class ClusterSteps {
     return newestMillis.get();
   }
 
-  /// Has all nodes purge their files. Two rounds must agree: nodes answer at different moments,
-  /// between which an unpurged checkpoint could have passed from one to another.
+  /// Makes all nodes purge their files. Two consecutive rounds must agree: nodes respond at
+  /// different times, and an unpurged checkpoint could have moved between them meanwhile.
   ///
   /// @param working called if a store is being rewritten
   List<String> purgeFiles(long generation, Runnable working) {

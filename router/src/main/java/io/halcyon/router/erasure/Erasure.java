@@ -41,9 +41,9 @@ public final class Erasure {
   private static final Logger audit = LoggerFactory.getLogger("halcyon.audit");
   private static final int REASON_CHARS_MAX = 1_000;
 
-  /// What every erasure of a router uses.
+  /// The services that all erasures of a router use.
   ///
-  /// @param routers all of them, this one included
+  /// @param routers all routers, including this one
   public record Services(
       ClusterAdmin admin, StoredEngine engine, Siblings routers, PhysicalClock clock) {}
 
@@ -96,7 +96,7 @@ public final class Erasure {
   ///
   /// @throws HalcyonException if the erasure is incomplete
   public ErasureResult run() {
-    // Without retries, so that too low a cluster version is refused at once.
+    // No retries here, so that a cluster version that is too low fails at once.
     var _ = cluster.state();
     long requestedAt = waiter.call(engine::now);
     auditLine(requestedAt).log("erasure started");
@@ -168,7 +168,8 @@ public final class Erasure {
         .build();
   }
 
-  /// Returns a timestamp after every deletion and request id so far, once that time has come.
+  /// Returns a timestamp above every deletion and request id so far, after waiting for the clock to
+  /// reach it.
   private long chooseHorizon() {
     long now = waiter.call(engine::now);
     onShards(Step.SURVEY, now);
@@ -180,7 +181,8 @@ public final class Erasure {
     return HlcTimestamp.packMillis(millis);
   }
 
-  /// Records the horizon once nothing needs older history, so that nothing can protect that later.
+  /// Records the horizon once no reader needs older history, so that older history cannot be
+  /// protected afterwards.
   private List<String> giveUpHistory(long horizon) {
     ClusterState state = cluster.state();
     List<String> obstacles = new ArrayList<>();

@@ -12,9 +12,10 @@ import java.util.Optional;
 
 /// Names the transactions, backups, feeds and scans that an erasure waits for. Thread-safe; blocks.
 ///
-/// @param routers all of them, this one included
+/// @param routers all routers, including this one
 record Holders(Siblings routers) {
-  /// Returns an obstacle for each reader that keeps a router's hold below the horizon.
+  /// Returns an obstacle for each reader that keeps a router's protected timestamp below the
+  /// horizon.
   List<String> ofHistory(List<HistoryHold> holds, long horizon) {
     List<HistoryHold> older =
         holds.stream()

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// An erasure's waiting: it is bounded, tells the caller why, and ends when the caller has left.
-/// Owned by the erasure's thread.
+/// Retries the steps of an erasure. Each wait has a timeout, reports its reason to the caller, and
+/// ends if the caller cancels. Owned by the erasure's thread.
 final class Waiter implements SqlErasure.Retry {
   private static final Duration POLL_MIN = Duration.ofMillis(100);
   private static final Duration POLL_MAX = Duration.ofSeconds(2);
@@ -37,7 +37,7 @@ final class Waiter implements SqlErasure.Retry {
 
   /// Repeats an attempt until it neither fails nor returns obstacles.
   ///
-  /// @throws HalcyonException with `DeadlineExceeded` and the last obstacles at the limit
+  /// @throws HalcyonException with `DeadlineExceeded` and the last obstacles, at the timeout
   void await(Supplier<List<String>> attempt) {
     pause(Duration.ZERO);
     List<String> obstacles = obstacles(attempt);
@@ -80,7 +80,7 @@ final class Waiter implements SqlErasure.Retry {
     return result.getFirst();
   }
 
-  /// Restarts the limit, which is not meant for work that advances.
+  /// Restarts the timeout, which does not apply to work that makes progress.
   void progressed() {
     sinceNanos = clock.monotonicNanos();
   }

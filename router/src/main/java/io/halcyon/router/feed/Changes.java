@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Turns stored keys and values into what a feed tells.
+/// Converts stored keys and values into change feed events.
 ///
-/// @param before whether it tells what was there before
-/// @param storage has the values that lie apart from their rows
+/// @param before whether events include the previous value
+/// @param storage reads out-of-line values
 record Changes(boolean before, Storage storage) {
-  /// Returns how many bytes have to be read to tell a change.
+  /// Returns how many bytes of out-of-line values must be read to build the event for a change.
   long bytesApart(WatchEvent change) {
     return bytesApart(change.getKey(), change.getValue())
         + (before ? bytesApart(change.getKey(), change.getReplaced()) : 0);
@@ -27,7 +27,7 @@ record Changes(boolean before, Storage storage) {
     return key.byteAt(0) == StoredKey.KV ? 0 : FedTable.bytesApart(value.toByteArray());
   }
 
-  /// Returns a change of a row or pair as it is told.
+  /// Returns the event for a change of a row or key-value pair.
   FeedEvent of(WatchEvent change, FedTables tables) {
     boolean deleted = change.getKind() == WatchEvent.Kind.DELETE;
     Operation operation =
@@ -41,7 +41,7 @@ record Changes(boolean before, Storage storage) {
         tables);
   }
 
-  /// Returns what was there at a timestamp.
+  /// Returns the event for a row or pair that a scan read at a timestamp.
   FeedEvent read(byte[] key, byte[] value, long at, FedTables tables) {
     return event(
         Operation.READ, at, ByteString.copyFrom(key), ByteString.copyFrom(value), null, tables);
@@ -71,7 +71,7 @@ record Changes(boolean before, Storage storage) {
       FedTable.Texts row = table.read(key.toByteArray(), value.toByteArray(), true, asOf(at));
       event.setKey(ByteString.copyFromUtf8(row.key())).setAfter(ByteString.copyFromUtf8(row.row()));
     }
-    // Some columns of a key are exact only in the row.
+    // Some key columns have their exact value only in the row.
     if (replaced != null && (before || value == null)) {
       FedTable.Texts row =
           table.read(key.toByteArray(), replaced.toByteArray(), before, asOf(at - 1));

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The tables that a feed follows, as they are at its timestamp. Immutable.
+/// The tables that a change feed follows, as of the feed's timestamp. Immutable.
 final class FedTables {
   private static final int PREFIX_BYTES = 7;
 
@@ -34,12 +34,12 @@ final class FedTables {
     return schema;
   }
 
-  /// Returns a table by its id; null if it is not there.
+  /// Returns the table with this id; null if it does not exist.
   @Nullable FedTable table(int id) {
     return byId.get(id);
   }
 
-  /// Returns the table that has a row of a stored key.
+  /// Returns the table that a stored key belongs to.
   FedTable of(ByteString key) {
     FedTable found = byPrefix.get(key.substring(0, Math.min(PREFIX_BYTES, key.size())));
     if (found == null) {
@@ -48,13 +48,14 @@ final class FedTables {
     return found;
   }
 
-  /// What a change of the schema means to a feed.
+  /// The effect of a schema change on a feed.
   ///
-  /// @param events what is told of it
-  /// @param position the feed's, with tables that are gone or are to be read anew
+  /// @param events the events to emit for it
+  /// @param position the feed's position, updated for tables that were dropped or must be scanned
+  ///     again
   record Changed(List<FeedEvent> events, Position position) {}
 
-  /// Compares with a later version of the catalog.
+  /// Returns the differences from a later catalog version.
   Changed changed(FedTables later, Position position, long at) {
     List<FeedEvent> events = new ArrayList<>();
     Position next = position;

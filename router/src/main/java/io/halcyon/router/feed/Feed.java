@@ -30,25 +30,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One client's feed. It is always in one of two states, which its {@link Position} tells: it reads
-/// sources as they were at the position's timestamp, or it follows changes behind it.
+/// One client's change feed. Its {@link Position} determines which of two states it is in: scanning
+/// sources as of the position's timestamp, or streaming the changes after it.
 ///
-/// The catalog is followed like any other table: each of its changes writes one key, which lies
-/// before all rows of the same timestamp. So the columns that a row is told with are those that it
-/// was written with, and a table that is truncated or written anew is read again at just the
-/// timestamp at which that took effect.
+/// The catalog is watched like any other table. Each catalog change writes one key, which sorts
+/// before all rows of the same timestamp. A row is therefore emitted with the columns that it was
+/// written with, and a table that is truncated or rewritten is scanned again at exactly the
+/// timestamp of that change.
 ///
-/// A thread of its own runs it; {@link #end} is for any.
+/// Runs on its own thread; any thread may call {@link #end}.
 final class Feed {
   private static final int MESSAGE_BYTES = 1 << 20;
 
-  /// A larger event goes in parts of this size: gRPC's clients take 4 MiB unless told otherwise.
+  /// A larger event is sent in parts of this size, because gRPC clients accept 4 MiB by default.
   private static final int PART_BYTES = 2 << 20;
 
-  /// Less than what the Java client takes as one message.
+  /// Below the Java client's maximum message size.
   private static final int WHOLE_BYTES_MAX = 15 << 20;
 
-  /// A value takes so many times its size on its way to JSON.
+  /// Converting a value to JSON needs this many times its size.
   private static final int COPIES = 6;
 
   private static final int PAGE_ROWS = 1_000;
@@ -60,7 +60,7 @@ final class Feed {
   private final FeedRights rights;
   private final Changes changes;
   private final long openedAt;
-  // Holds the page or the messages that have yet to be told.
+  // Reserves memory for the page or the messages that have not been sent yet.
   private final Share share;
   private final List<FeedEvent> told = new ArrayList<>();
   private int toldBytes;
@@ -69,10 +69,10 @@ final class Feed {
   private volatile @Nullable Failure ending;
   private volatile @Nullable Inbox listening;
 
-  /// Makes the feed ready to run. Blocks.
+  /// Prepares the feed to run. Blocks.
   ///
-  /// @throws HalcyonException if it cannot begin where it is asked to
-  /// @throws SqlError if there is no such table, or the caller may not read it
+  /// @throws HalcyonException if it cannot start at the requested position
+  /// @throws SqlError if a table does not exist, or the caller may not read it
   Feed(Feeds owner, FollowRequest request, FeedOutlet outlet, FeedRights rights) {
     this.owner = owner;
     this.request = request;
@@ -123,7 +123,7 @@ final class Feed {
     }
   }
 
-  /// Adds what to do to the failure of a feed that stands too far back.
+  /// Adds advice to the failure of a feed whose position is too old.
   private static HalcyonException explained(HalcyonException e, long timestamp) {
     if (!(e.failure() instanceof Failure.OutOfRange)) {
       return e;
@@ -138,7 +138,7 @@ final class Feed {
         e);
   }
 
-  /// Ends the feed, whatever it does. Any thread.
+  /// Ends the feed in any state. Callable from any thread.
   void end(Failure failure) {
     ending = failure;
     Inbox inbox = listening;
@@ -147,14 +147,14 @@ final class Feed {
     }
   }
 
-  /// Runs until the client has left, or nothing is left to tell.
+  /// Runs until the client disconnects or nothing is left to follow.
   ///
-  /// @throws HalcyonException if it cannot go on
-  /// @throws SqlError if the caller may not read any more what he follows
-  /// @throws ClientGone if there is nobody to tell
+  /// @throws HalcyonException if the feed cannot continue
+  /// @throws SqlError if the caller has lost the privilege to read a source
+  /// @throws ClientGone if the client has disconnected
   void run() {
     try (share) {
-      // From here on the client can go on elsewhere.
+      // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
       while (!position.isOver()) {
         Failure failure = ending;
@@ -178,7 +178,7 @@ final class Feed {
     }
   }
 
-  /// Tells one page of a source as it was at the position's timestamp.
+  /// Emits one page of a source as of the position's timestamp.
   private void scan(Source source) {
     byte[] prefix = prefix(source);
     byte[] last = position.scanned().toByteArray();
@@ -214,7 +214,7 @@ final class Feed {
     };
   }
 
-  /// Tells changes until something has to be scanned, or the watch begun anew.
+  /// Streams changes until a source must be scanned or the watch must be restarted.
   private void follow() {
     Inbox inbox = new Inbox(share);
     List<ByteString> prefixes = new ArrayList<>();
@@ -245,7 +245,7 @@ final class Feed {
     }
   }
 
-  /// Returns whether the watch is to go on.
+  /// Returns whether the watch should continue.
   private boolean takeNext(Inbox inbox) {
     return switch (inbox.next()) {
       case Inbox.Item.Message(var message) -> {
@@ -257,7 +257,8 @@ final class Feed {
     };
   }
 
-  /// A watch gives up when its client is slow. What a feed has yet to tell is kept for it.
+  /// A watch fails with `Overloaded` when its consumer is slow. The feed's unsent changes are
+  /// retained, so it restarts the watch.
   private boolean beginsAnew(Failure failure) {
     if (failure instanceof Failure.Overloaded && ending == null) {
       return false;
@@ -265,11 +266,11 @@ final class Feed {
     throw new HalcyonException(failure);
   }
 
-  /// Tells what a message has.
+  /// Emits the events of a watch message.
   ///
-  /// @return whether the watch is to go on
+  /// @return whether the watch should continue
   private boolean take(WatchResponse message) {
-    // With something to scan, only the rest of the timestamp that has brought it is told before.
+    // If a scan is pending, only the rest of the timestamp that caused it is emitted first.
     long end = position.unread() == null ? Long.MAX_VALUE : position.cursor().resolved() + 1;
     for (WatchEvent event : message.getEventsList()) {
       if (event.getTimestamp() > end) {
@@ -291,9 +292,9 @@ final class Feed {
     return resolved < end;
   }
 
-  /// Goes over to another version of the catalog.
+  /// Switches to a new catalog version.
   ///
-  /// @return whether other keys are to be watched from now on
+  /// @return whether the set of watched keys has changed
   private boolean schemaChanges(long at) {
     FedSchema schema = schemaAt(at, tables.schema());
     FedTables later = new FedTables(schema, position.withPartitions(schema.catalog(), true));
@@ -306,7 +307,7 @@ final class Feed {
     return others;
   }
 
-  /// @param bytesApart that are read to make the event
+  /// @param bytesApart the size of the out-of-line values that are read to build the event
   private void tell(long bytesApart, Supplier<FeedEvent> event) {
     if (bytesApart == 0) {
       tell(event.get());

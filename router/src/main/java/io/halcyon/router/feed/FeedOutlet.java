@@ -5,15 +5,16 @@ import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.context.Client.ClientGone;
 
-/// The way back to the client of one feed. Used by the feed's thread.
+/// The response stream to the client of one change feed. Used by the feed's thread.
 public interface FeedOutlet {
-  /// Sends a message; waits while the client is slow.
+  /// Sends a message; blocks while the client is slow.
   ///
-  /// @param share what the feed holds meanwhile
-  /// @throws ClientGone if it is no more, or has stalled while others lack that room
+  /// @param share the memory that the feed holds meanwhile
+  /// @throws ClientGone if the client has disconnected, or has stalled while other requests need
+  ///     that memory
   void send(FollowResponse response, Share share);
 
-  /// Ends the call: there is nothing left to follow.
+  /// Completes the call: there is nothing left to follow.
   void complete();
 
   /// Ends the call with a failure.

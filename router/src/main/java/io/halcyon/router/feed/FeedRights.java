@@ -13,12 +13,12 @@ import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.privilege.KeyRights;
 import io.halcyon.sql.privilege.KeyUse;
 
-/// What a feed's caller may read. Thread-safe; blocks.
+/// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 record FeedRights(Access access, StoredEngine engine, Caller caller) {
-  /// Checks the rights of now, whatever moment of the past the feed is at. Of a table that is no
-  /// more, those of that moment count.
+  /// Checks the current privileges, whatever past timestamp the feed is at. For a table that has
+  /// since been dropped, the privileges at that timestamp apply.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 42501 if the caller may not read what he follows
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the caller may not read a source
   void require(Position position, FedSchema then) {
     if (access.isOpen()) {
       return;
@@ -53,7 +53,7 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
     }
   }
 
-  /// Tells the audit how a check ends.
+  /// Runs a check and records its result in the audit log.
   private void told(String operation, String object, Runnable check) {
     boolean allowed = false;
     try {

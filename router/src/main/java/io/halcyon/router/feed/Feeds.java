@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens feeds, bounds how many there are, and ends them. Thread-safe.
+/// Opens change feeds, limits their number, and ends them. Thread-safe.
 public final class Feeds implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Feeds.class);
   private static final Failure CLOSED = new Failure.Unavailable("the router is shutting down");
@@ -41,7 +41,7 @@ public final class Feeds implements AutoCloseable {
   private final Set<Running> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// @param feedsMax feeds open at a time, at most
+  /// @param feedsMax the maximum number of open feeds
   public Feeds(
       Watches watches,
       StoredEngine engine,
@@ -57,12 +57,12 @@ public final class Feeds implements AutoCloseable {
     this.feedsMax = feedsMax;
   }
 
-  /// A feed that has been asked for. Thread-safe.
+  /// A handle to a feed that is starting or running. Thread-safe.
   public static final class Running {
     private volatile @Nullable Feed feed;
     private volatile @Nullable Failure ending;
 
-    /// Ends it; the client may go on elsewhere.
+    /// Ends the feed. The client may resume on another router.
     public void end(Failure failure) {
       ending = failure;
       Feed begun = feed;
@@ -81,9 +81,10 @@ public final class Feeds implements AutoCloseable {
     }
   }
 
-  /// Begins a feed, on a virtual thread of its own.
+  /// Starts a feed on its own virtual thread.
   ///
-  /// @throws HalcyonException `Overloaded` if there are too many, `Unavailable` at the end
+  /// @throws HalcyonException `Overloaded` if there are too many feeds, `Unavailable` during
+  ///     shutdown
   public Running open(FollowRequest request, FeedOutlet outlet, Caller caller) {
     if (closed) {
       throw new HalcyonException(CLOSED);
@@ -102,7 +103,7 @@ public final class Feeds implements AutoCloseable {
           try {
             running.run(new Feed(this, request, outlet, new FeedRights(access, engine, caller)));
           } catch (ClientGone gone) {
-            // Nobody is left who could be told.
+            // There is no client left to report to.
           } catch (SqlError e) {
             outlet.fail(refusal(e));
           } catch (HalcyonException e) {
@@ -117,10 +118,11 @@ public final class Feeds implements AutoCloseable {
     return running;
   }
 
-  /// Returns the change that protects a position, if the caller could resume a feed there. Each
-  /// role has its own names. Blocks.
+  /// Returns the history change that protects a position, if the caller could resume a feed there.
+  /// Each role has its own namespace of protections. Blocks.
   ///
-  /// @throws HalcyonException if the position is malformed or collected, or a privilege is missing
+  /// @throws HalcyonException if the position is malformed or garbage collected, or a privilege is
+  ///     missing
   public HistoryChange protection(ProtectFeedRequest request, Caller caller) {
     if (request.getName().isEmpty()) {
       throw new HalcyonException(new Failure.Invalid("a feed's protection needs a name"));
@@ -169,7 +171,7 @@ public final class Feeds implements AutoCloseable {
     return open.size();
   }
 
-  /// Ends all feeds: their clients go on at another router.
+  /// Ends all feeds. Their clients resume on another router.
   @Override
   public void close() {
     closed = true;

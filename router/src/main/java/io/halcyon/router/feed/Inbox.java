@@ -10,8 +10,8 @@ import io.halcyon.rpc.room.Share;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// What a watch has told its feed and the feed has yet to take. Bounded, as the watch asks before
-/// it sends. Thread-safe.
+/// The queue of messages from a watch to its change feed. It is bounded, because the watch checks
+/// {@link #ready} before it sends. Thread-safe.
 final class Inbox implements WatchSink {
   private static final int MESSAGES_MAX = 4;
   private static final int BYTES_ENOUGH = 1 << 20;
@@ -25,14 +25,14 @@ final class Inbox implements WatchSink {
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
   private final Share share;
 
-  /// Of the large messages that have yet to be told.
+  /// The total size of the large messages that have not been processed yet.
   @GuardedBy("this")
   private long bytes;
 
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param share holds the room for large messages, and for nothing else until {@link #close}
+  /// @param share the reservation for large messages; nothing else may use it until {@link #close}
   Inbox(Share share) {
     this.share = share;
   }
@@ -50,7 +50,7 @@ final class Inbox implements WatchSink {
     }
   }
 
-  /// A message that was taken is not needed any more.
+  /// Releases the memory of a message that has been processed.
   synchronized void told(WatchResponse message) {
     count(-size(message));
   }
@@ -69,7 +69,7 @@ final class Inbox implements WatchSink {
     return message.getSerializedSize() > Room.SMALL_BYTES ? message.getSerializedSize() : 0;
   }
 
-  /// Nothing is taken any more.
+  /// Discards the queued messages and accepts no more.
   synchronized void close() {
     closed = true;
     items.clear();

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a feed follows and how far it has come: all that another router needs to go on. Immutable.
+/// A change feed's sources and progress: everything that another router needs to resume it.
+/// Immutable.
 ///
-/// @param cursor which changes have been told
-/// @param scanned of the first source that is unread, what lies at or before this stored key has
-///   been told
+/// @param cursor the changes that have been emitted
+/// @param scanned the stored key up to which the first unscanned source has been emitted, inclusive
 record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   private static final int SOURCES_MAX = 100;
 
@@ -32,9 +32,9 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
     sources = List.copyOf(sources);
   }
 
-  /// Reads what {@link #text} has written.
+  /// Parses the output of {@link #text}.
   ///
-  /// @throws HalcyonException if it was somebody else
+  /// @throws HalcyonException if the text is not a position
   static Position parse(String text) {
     try {
       FeedPosition read = FeedPosition.parseFrom(Base64.getUrlDecoder().decode(text));
@@ -57,7 +57,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
     throw new HalcyonException(new Failure.Invalid("not a position of a feed: " + text));
   }
 
-  /// @throws HalcyonException if a feed may not have so many sources, or keys so long
+  /// @throws HalcyonException if there are too many sources, or a prefix is too long
   static void requireBounds(List<Source> sources) {
     long asked =
         sources.stream()
@@ -93,7 +93,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         .toList();
   }
 
-  /// @throws HalcyonException if a request that comes with this position asks for something else
+  /// @throws HalcyonException if the request names other sources than this position
   void requireSame(FollowRequest request) {
     List<String> names =
         tables().stream().filter(table -> !table.implied()).map(Source.Table::name).toList();
@@ -134,7 +134,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         .toList();
   }
 
-  /// Returns what is to be scanned next; null if nothing is.
+  /// Returns the next source to scan; null if there is none.
   @Nullable Source unread() {
     return sources.stream().filter(Source::unread).findFirst().orElse(null);
   }
@@ -145,12 +145,12 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         .allMatch(source -> source instanceof Source.Table table && table.gone());
   }
 
-  /// Returns whether the feed stands within a timestamp.
+  /// Returns whether only part of a timestamp's changes has been emitted.
   boolean isWithin() {
     return !cursor.key().isEmpty();
   }
 
-  /// Returns the timestamp of which the schema is that the next change is to be read by.
+  /// Returns the timestamp of the schema with which the next change must be decoded.
   long schemaAt(ByteString versionKey) {
     boolean changed =
         ByteString.unsignedLexicographicalComparator().compare(cursor.key(), versionKey) >= 0;
@@ -161,9 +161,9 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
     return new Position(next, sources, scanned);
   }
 
-  /// Returns the same after a part of the first unread source.
+  /// Returns the position after scanning part of the first unscanned source.
   ///
-  /// @param key the last that was read; empty if that was all
+  /// @param key the last key read; empty if the scan is complete
   Position scannedTo(Source source, ByteString key) {
     return key.isEmpty() ? with(source, source.read(true)).scannedTo(key) : scannedTo(key);
   }
@@ -179,9 +179,10 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         scanned);
   }
 
-  /// Returns it with exactly the leaf partitions that the tables asked for have in a catalog.
+  /// Returns this position with exactly the leaf partitions that the requested tables have in
+  /// `catalog`.
   ///
-  /// @param unread whether those that it did not have are to be scanned
+  /// @param unread whether newly added partitions must be scanned
   Position withPartitions(CatalogSnapshot catalog, boolean unread) {
     Set<Integer> leaves = new LinkedHashSet<>();
     for (Source.Table source : tables()) {

@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.FeedPosition;
 
-/// One thing that a feed follows.
+/// A table or key prefix that a change feed follows.
 sealed interface Source {
-  /// Whether what is there has yet to be told, as it was at the feed's timestamp.
+  /// Returns whether the existing data must still be scanned, as of the feed's timestamp.
   boolean unread();
 
   Source read(boolean isRead);
 
   /// A table.
   ///
-  /// @param name as it was asked for; it may have another one now
+  /// @param name the name in the request; the table may have been renamed since
   /// @param gone whether it was dropped
   record Table(int id, String name, boolean unread, boolean gone) implements Source {
     @Override
@@ -21,7 +21,7 @@ sealed interface Source {
       return new Table(id, name, !isRead, gone);
     }
 
-    /// Returns a leaf partition that is followed because an ancestor was asked for.
+    /// Returns a leaf partition that is followed because an ancestor was requested.
     static Table ofPartition(int id, boolean unread) {
       return new Table(id, "", unread, false);
     }
@@ -45,9 +45,9 @@ sealed interface Source {
     }
   }
 
-  /// The key-value pairs whose keys begin alike.
+  /// The key-value pairs with a common key prefix.
   ///
-  /// @param key as users have it
+  /// @param key the prefix as a user key
   record Pairs(ByteString key, boolean unread) implements Source {
     @Override
     public Pairs read(boolean isRead) {

@@ -1,6 +1,6 @@
-/// Change feeds: what the shards tell of changes becomes rows and pairs, as they were and are, with
-/// a position behind each message from which any router can go on. No gRPC. Start reading at {@link
-/// io.halcyon.router.feed.Feed}.
+/// Change feeds. They turn the shards' changes into row and key-value events with old and new
+/// values. Each message carries a position from which any router can resume. No gRPC. Start reading
+/// at {@link io.halcyon.router.feed.Feed}.
 @NullMarked
 package io.halcyon.router.feed;
 

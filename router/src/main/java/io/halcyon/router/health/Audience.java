@@ -1,9 +1,9 @@
 package io.halcyon.router.health;
 
-/// Who reads a finding. It changes the wording, never what is found or how urgent it is.
+/// The reader of a finding. It affects the wording, never what is found or its severity.
 public enum Audience {
   /// A superuser.
   OPERATOR,
-  /// Anybody who reaches the console: no statements, keys, locations, or names of tables and users.
+  /// Any visitor of the console: no statements, keys, locations, or names of tables and users.
   PUBLIC
 }

@@ -36,8 +36,8 @@ final class BlockedSessions {
         FROM pg_catalog.pg_locks WHERE NOT granted GROUP BY pid) waits USING (pid)
       """;
 
-  /// @param activity who it is and what it does
-  /// @param object what it waits for
+  /// @param activity a description of the session and its last statement
+  /// @param object the locked object that it waits for
   /// @param advisory whether that is an advisory lock
   private record Session(
       int pid,

@@ -32,7 +32,7 @@ public enum SqlCheck {
     }
   }
 
-  /// Returns the finding that says why this check has no result.
+  /// Returns the finding that explains why this check has no result.
   public List<Finding> notChecked(String why) {
     return List.of(
         new Finding(

@@ -8,11 +8,11 @@ import io.halcyon.proto.v1.HistoryState;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The values of the gauges of protections, backups and erasures; 0 where there is none.
-/// Thread-safe.
+/// Computes the gauges of protections, backups and erasures. A gauge is 0 if it has nothing to
+/// measure. Thread-safe.
 public record HistoryFigures(Supplier<HistoryState> history, PhysicalClock clock) {
-  /// Returns the largest part of its bound that a protection has used; 1 or more if one has
-  /// expired.
+  /// Returns the largest fraction of its maximum lifetime that any protection has used; 1 or more
+  /// if one has expired.
   public double protectedRatio() {
     return history.get().getProtectionsList().stream().mapToDouble(this::used).max().orElse(0);
   }

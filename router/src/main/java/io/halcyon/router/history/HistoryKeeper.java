@@ -14,19 +14,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this router's hold in the cluster's state at or below its oldest read and the request of
-/// its oldest long transaction.
+/// Maintains this router's protected timestamp in the cluster state, at or below its oldest read
+/// and the request of its oldest long transaction.
 ///
-/// Every change of that state is sent to all processes. So a hold is lowered at once, but raised
-/// and ended only when it is renewed. It is left behind when the router ends: backups and feeds go
-/// on at another one.
+/// Every change of that state is sent to all processes. The timestamp is therefore lowered at once,
+/// but raised or released only at a renewal. It stays in place when the router stops, because
+/// backups and feeds resume on another router.
 ///
-/// Thread-safe; it has a thread of its own.
+/// Thread-safe; runs on its own thread.
 public final class HistoryKeeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistoryKeeper.class);
   private static final long LOOK_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-  /// A fifth of the time that a hold lasts.
+  /// A fifth of the lifetime of a protected timestamp record.
   private static final long RENEW_NANOS_MAX = Duration.ofMinutes(2).toNanos();
 
   private static final int AGES_PER_RENEWAL = 4;
@@ -38,13 +38,13 @@ public final class HistoryKeeper implements AutoCloseable {
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  // Owned by the thread that looks.
+  // Owned by the background thread.
   private long toldNanos;
   private boolean failing;
 
-  /// @param own names the router
-  /// @param state as the router knows it
-  /// @param cluster changes the hold; blocks, and may throw {@link HalcyonException}
+  /// @param own identifies the router
+  /// @param state supplies the router's cached cluster state
+  /// @param cluster updates the protected timestamp; blocks, and may throw {@link HalcyonException}
   public HistoryKeeper(
       OldReads reads,
       HoldHistoryRequest own,
@@ -74,11 +74,11 @@ public final class HistoryKeeper implements AutoCloseable {
     }
   }
 
-  /// Goes by what the cluster has, not by what it was told: an order that seemed lost may take
-  /// effect after a later one.
+  /// Reconciles against the cluster state, not against the last update sent: an update that seemed
+  /// lost may take effect after a later one.
   void look() {
     long request = reads.oldestRequest().orElse(0);
-    // A hold without a timestamp would be released.
+    // A record without a timestamp would be released.
     long wanted = reads.oldest().orElse(HlcTimestamp.packMillis(request));
     HistoryHold held =
         state.get().getHoldsList().stream()

@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The old timestamps that are read by way of this router. Readers say so again and again, and
-/// never that they are done: whoever has gone is forgotten.
+/// Tracks the old timestamps that are being read through this router and need protection from
+/// garbage collection. Readers register repeatedly and never unregister; a registration that is not
+/// renewed expires.
 ///
-/// Thread-safe; never blocks, and takes no lock for a timestamp that is young.
+/// Thread-safe; never blocks, and takes no lock for a recent timestamp.
 public final class OldReads {
   /// How long a client may take from one page to the next.
   private static final Duration BETWEEN_PAGES = Duration.ofMinutes(10);
@@ -18,14 +19,14 @@ public final class OldReads {
   private final PhysicalClock clock;
   private final Duration age;
 
-  /// The timestamps that count until the end of each period, of which each is as long as `age`.
+  /// The timestamps in use, by the period in which they expire. Each period is as long as `age`.
   /// Guarded by this object's lock.
   private final OldestUses timestamps = new OldestUses();
 
   /// The same for the creation times of requests.
   private final OldestUses requests = new OldestUses();
 
-  /// @param age from which on a timestamp is old
+  /// @param age the age from which a timestamp needs protection
   public OldReads(PhysicalClock clock, Duration age) {
     this.clock = clock;
     this.age = age;
@@ -35,29 +36,30 @@ public final class OldReads {
     return age;
   }
 
-  /// A transaction is open; to be said several times within the age.
+  /// Registers an open transaction. Must be called several times per `age`.
   ///
   /// @param timestamp its snapshot; 0 if it has none yet
-  /// @param reader names it for an operator; called only if the timestamp is old
+  /// @param reader describes it for an operator; called only if the timestamp is old
   public void open(long timestamp, Supplier<String> reader) {
     note(timestamp, age, reader);
   }
 
-  /// A page was read at a timestamp, and there may be more.
+  /// Registers that a page was read at a timestamp, and that more pages may follow.
   public void paged(long timestamp, Supplier<String> reader) {
     note(timestamp, BETWEEN_PAGES, reader);
   }
 
-  /// A transaction that may outlive the retry window is open.
+  /// Registers an open transaction that may outlive the retry window.
   ///
-  /// @param createdMillis of its request
-  /// @param retryWindow how long after its end a client may ask for the outcome
+  /// @param createdMillis the creation time of its request
+  /// @param retryWindow how long after its end a client may request the outcome
   public synchronized void running(long createdMillis, Duration retryWindow, String transaction) {
     requests.add(
         period(clock.monotonicNanos() + retryWindow.toNanos()), transaction, createdMillis);
   }
 
-  /// Returns when the oldest request was created that shards must remember for this router.
+  /// Returns the creation time of the oldest request whose outcome shards must retain for this
+  /// router.
   public synchronized OptionalLong oldestRequest() {
     return requests.oldest(period(clock.monotonicNanos()));
   }
@@ -77,7 +79,7 @@ public final class OldReads {
     return timestamps.oldest(period(clock.monotonicNanos()));
   }
 
-  /// Returns the oldest readers that still count.
+  /// Returns the oldest readers whose registrations have not expired.
   ///
   /// @param router this router's id
   public synchronized OldReaders readers(long router) {
@@ -92,7 +94,7 @@ public final class OldReads {
     return all.build();
   }
 
-  /// Returns the age of that timestamp; 0 if none is old.
+  /// Returns the age of the oldest timestamp in use; 0 if none is old.
   public long oldestSeconds() {
     OptionalLong oldest = oldest();
     return oldest.isEmpty()

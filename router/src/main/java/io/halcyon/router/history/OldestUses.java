@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Points in time that readers use, each until the end of a period. Of each period it keeps the
-/// oldest few, with the names of their readers. Not thread-safe.
+/// The timestamps that readers use, each registered until the end of a period. It retains the
+/// oldest few of each period, with the names of their readers. Not thread-safe.
 final class OldestUses {
   private static final int READERS_MAX = 8;
   private static final int NAME_CHARS_MAX = 400;
@@ -22,7 +22,8 @@ final class OldestUses {
     }
   }
 
-  /// Returns the oldest time of each reader that counts in a period, and forgets earlier periods.
+  /// Returns each reader's oldest time that is still registered in `period`, and discards earlier
+  /// periods.
   Map<String, Long> byReader(long period) {
     byPeriod.headMap(period).clear();
     Map<String, Long> oldest = new TreeMap<>();

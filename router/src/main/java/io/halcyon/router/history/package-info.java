@@ -1,6 +1,6 @@
-/// Keeps old versions for reads that take longer than the gc window
-/// (docs/internals/mvcc-storage.md#garbage-collection). Readers tell {@link
-/// io.halcyon.router.history.OldReads} where they are; one thread tells the cluster.
+/// Protects old MVCC versions for reads that outlast the GC window
+/// (docs/internals/mvcc-storage.md#garbage-collection). Readers register their timestamps with
+/// {@link io.halcyon.router.history.OldReads}, and one thread publishes the oldest to the cluster.
 @NullMarked
 package io.halcyon.router.history;
 

@@ -5,10 +5,11 @@ import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.router.dispatch.Completion;
 
-/// Runs what must be atomic on keys of several shards. Requests have ids and stored keys, and are
-/// checked; the answer is a serialized `CallResult`. Thread-safe; must not block.
+/// Executes atomic writes whose keys are on several shards. Requests are already validated, and
+/// have request ids and stored keys. The response is a serialized `CallResult`. Thread-safe; must
+/// not block.
 public interface AcrossShards {
-  /// @param shards how many the keys are on
+  /// @param shards the number of shards that own the keys
   /// @param deadlineNanos on the process's monotonic clock
   void batch(
       BatchRequest batch,

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds what is in flight through this router, by operations and by bytes; what does not fit is
-/// shed at once rather than queued. Bulk work is shed first, then new requests; transactions under
-/// way come last, since others wait for their locks. Thread-safe and lock-free.
+/// Limits the operations and bytes in flight through this router. Excess requests are shed at once,
+/// not queued. Bulk work is shed first, then new requests. Transactions in progress are shed last,
+/// because other transactions wait for their locks. Thread-safe and lock-free.
 public final class Admission {
-  /// Shares of the bounds that may be in use for work of a kind to be admitted.
+  /// The fractions of the limits below which each kind of work is admitted.
   private static final double BULK_SHARE = 0.5;
 
   private static final double NEW_SHARE = 0.875;
@@ -25,15 +25,15 @@ public final class Admission {
     this.config = config;
   }
 
-  /// Admits an operation, or says why not. Whoever was admitted calls {@link #release} once with
-  /// the same size.
+  /// Admits a new operation. If it is admitted, the caller must call {@link #release} once with the
+  /// same size.
   ///
-  /// @return null when admitted
+  /// @return null if admitted, otherwise the failure
   public @Nullable Failure admit(int size) {
     return admitNew(size, NEW_SHARE);
   }
 
-  /// The same for what has time, such as a restore.
+  /// Like {@link #admit}, for low-priority work such as a restore.
   public @Nullable Failure admitBulk(int size) {
     return admitNew(size, BULK_SHARE);
   }
@@ -51,14 +51,15 @@ public final class Admission {
   }
 
   private Failure overloaded(String what, int size) {
-    // To be refused costs as much as the request is long.
+    // The cost of a rejection is proportional to the request's size.
     Duration pause = config.retryAfter().multipliedBy(Math.max(1, size / BYTES_OF_A_PAUSE));
     return new Failure.Overloaded("the router has " + what + " in flight", pause);
   }
 
-  /// Admits a part of something that is under way already: also at shutdown, so that it can end.
+  /// Admits a request of work that is already in progress. This also succeeds during shutdown, so
+  /// that the work can finish.
   ///
-  /// @return null when admitted
+  /// @return null if admitted, otherwise the failure
   public @Nullable Failure admitUnderWay(int size) {
     if (operations.incrementAndGet() > config.operationsMax()) {
       operations.decrementAndGet();
@@ -71,7 +72,7 @@ public final class Admission {
     return null;
   }
 
-  /// Gives the place of what was admitted back.
+  /// Releases the capacity of an admitted operation.
   public void release(int size) {
     bytes.addAndGet(-size);
     operations.decrementAndGet();

@@ -12,11 +12,11 @@ import io.halcyon.rpc.trace.TraceSpan;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Runs a write of several keys that takes effect as a whole: by one entry of a shard's log if all
-/// keys are there, else as a transaction. When the ring has moved it looks anew; the request's id
-/// keeps it from taking effect twice.
+/// Runs an atomic multi-key write: as one log entry if one shard owns all keys, otherwise as a
+/// transaction. If the ring changes, it locates the keys again; the request id prevents a second
+/// effect.
 ///
-/// Thread-safe: nothing in it changes.
+/// Immutable and thread-safe.
 final class AtomicCall implements Completion {
   private final Dispatcher dispatcher;
   private final AcrossShards across;

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A write of several keys that takes effect as a whole, with its request id.
+/// An atomic multi-key write, with its request id.
 sealed interface AtomicWork {
   /// Returns all stored keys that it reads or writes.
   List<ByteString> keys();
 
   List<Write> writes();
 
-  /// Returns it as one shard takes it.
+  /// Returns the call to send if one shard owns all keys.
   Call call();
 
   /// Runs it over several shards.
@@ -31,7 +31,7 @@ sealed interface AtomicWork {
       long deadlineNanos,
       Completion completion);
 
-  /// Writes.
+  /// A batch of unconditional writes.
   record Batch(BatchRequest request) implements AtomicWork {
     @Override
     public List<ByteString> keys() {
@@ -59,13 +59,13 @@ sealed interface AtomicWork {
     }
   }
 
-  /// Compares, and one of two branches.
+  /// Comparisons that select one of two branches.
   record Conditional(ConditionalRequest request) implements AtomicWork {
     private Stream<Operation> operations() {
       return Stream.concat(request.getThenList().stream(), request.getOtherwiseList().stream());
     }
 
-    // An operation that says nothing has an empty key, which is refused as such.
+    // An operation without a kind has an empty key, which validation rejects.
     private static ByteString keyOf(Operation operation) {
       return operation.hasWrite() ? operation.getWrite().getKey() : operation.getGet();
     }

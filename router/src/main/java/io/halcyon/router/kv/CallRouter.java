@@ -19,8 +19,8 @@ import io.halcyon.router.history.OldReads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how the operations that travel as protobuf calls reach their shards: to one shard as
-/// they came, split if they only read, or as a transaction. Thread-safe, stateless.
+/// Routes the operations that are encoded as protobuf calls. A call goes to one shard unchanged, is
+/// split across shards if it only reads, or runs as a transaction. Thread-safe, stateless.
 final class CallRouter {
   private final Dispatcher dispatcher;
   private final AcrossShards across;

@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Collects what a request does with keys, for whoever judges that. Keys are stored keys. Not
-/// thread-safe.
+/// Collects a request's key accesses for authorization. Keys are stored keys. Not thread-safe.
 public final class KeyUses {
   private final List<KeyUse> uses = new ArrayList<>();
 
@@ -23,14 +22,14 @@ public final class KeyUses {
     return uses;
   }
 
-  /// Returns those of an operation on one key.
+  /// Returns the accesses of a single-key operation.
   static List<KeyUse> ofPoint(OpRequest request) {
     int start = request.keyOffset();
     byte[] key = Arrays.copyOfRange(request.buffer(), start, start + request.keyLength());
     return List.of(KeyUse.of(request.kind().writes() ? KeyRight.WRITE : KeyRight.READ, key));
   }
 
-  /// Returns those of a call; none of one that is not open to clients.
+  /// Returns the accesses of a call; empty for an internal call that clients may not send.
   static List<KeyUse> of(Call call) {
     KeyUses uses = new KeyUses();
     switch (call.getKindCase()) {
@@ -47,7 +46,7 @@ public final class KeyUses {
           SHARD_FRAGMENT,
           SHARD_SIZE,
           KIND_NOT_SET -> {
-        // Refused whoever asks.
+        // Rejected for every caller.
       }
     }
     return uses.list();
@@ -66,7 +65,7 @@ public final class KeyUses {
       case GET -> read(operation.getGet());
       case WRITE -> written(operation.getWrite());
       case KIND_NOT_SET -> {
-        // Refused whoever asks.
+        // Rejected for every caller.
       }
     }
   }
@@ -91,7 +90,7 @@ public final class KeyUses {
     uses.add(KeyUse.of(KeyRight.WRITE, key.toByteArray()));
   }
 
-  /// An increment tells the number that it has made.
+  /// An increment returns the new value, so it also counts as a read.
   private void incremented(ByteString key) {
     read(key);
     written(key);

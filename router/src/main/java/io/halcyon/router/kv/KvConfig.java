@@ -27,7 +27,7 @@ public record KvConfig(
     }
   }
 
-  /// Returns the time a request gets.
+  /// Returns the timeout of a request, in nanoseconds.
   ///
   /// @param requestedMillis 0 or less when it names none
   public long deadlineNanos(long requestedMillis) {

@@ -2,7 +2,8 @@ package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
 
-/// What the key-value front tells its metrics. Called on hot paths by many threads.
+/// The events that the key-value request handler reports to its metrics. Called on hot paths by
+/// many threads.
 public interface KvEvents {
   void completed(KvOperation operation, long nanos);
 

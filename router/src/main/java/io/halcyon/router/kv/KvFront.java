@@ -17,12 +17,12 @@ import io.halcyon.rpc.trace.TraceSpan;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Where every key-value operation enters, from the batching stream and from unary calls alike:
-/// checks it, admits or sheds it, sends it to its shard, and counts its end.
+/// The entry point of every key-value operation, from the batching stream and from unary calls. It
+/// validates the operation, admits or sheds it, sends it to its shard, and records its metrics.
 ///
 /// Keys are stored keys throughout, also inside calls. Thread-safe; runs on event loops and never
-/// blocks. The bodies of reads are forwarded as slices of the received frame; a write is copied
-/// once, behind its binding.
+/// blocks. The bodies of reads are forwarded as slices of the received frame. A write is copied
+/// once, to prepend its request fingerprint.
 public final class KvFront {
   private static final int OPERATION_BYTES = 64;
 
@@ -49,9 +49,9 @@ public final class KvFront {
     this.events = events;
   }
 
-  /// Serves one operation; the end goes to `completion`, exactly once, now or later.
+  /// Serves one operation. `completion` is called exactly once, synchronously or later.
   ///
-  /// @param guard judges whether its client may do that
+  /// @param guard authorizes the client's key accesses
   public void submit(OpRequest request, KeyGuard guard, Completion completion) {
     Tracked tracked = new Tracked(request, completion);
     Failure early = guard.early();
@@ -133,7 +133,7 @@ public final class KvFront {
         tracked);
   }
 
-  /// An admitted operation: gives its place back and counts it when it ends.
+  /// The completion of an admitted operation. It releases the admission and records the metrics.
   final class Tracked implements Completion {
     final long startNanos = dispatcher.nowNanos();
     final long deadlineNanos;
@@ -157,7 +157,7 @@ public final class KvFront {
           };
     }
 
-    /// Says which call it is, once that is parsed.
+    /// Sets the operation type for metrics, once the call is parsed.
     void becomes(KvOperation call) {
       operation = call;
     }
@@ -166,7 +166,7 @@ public final class KvFront {
     public void ok(byte[] body) {
       admission.release(size);
       events.completed(operation, dispatcher.nowNanos() - startNanos);
-      // Its way to the client holds room of its own from here on.
+      // From here on, the transport to the client reserves its own memory for the response.
       completion.ok(body);
       leave();
     }
@@ -189,7 +189,7 @@ public final class KvFront {
       return share;
     }
 
-    /// A write goes on for whoever asks for its outcome.
+    /// A write continues after its client has left, because a retry may ask for its outcome.
     @Override
     public boolean wanted() {
       return share == null || completion.wanted();

@@ -5,8 +5,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.key.StoredKey;
 import org.jspecify.annotations.Nullable;
 
-/// What a key and a value may look like. Answers are null when all is well, else the failure that
-/// names the limit.
+/// Validates keys and values. Each method returns null if the input is valid, otherwise a failure
+/// that names the limit.
 final class KvLimits {
   private static final int STORED_KEY_BYTES_MAX = StoredKey.KEY_BYTES_MAX + 1;
 

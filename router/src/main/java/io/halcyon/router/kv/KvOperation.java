@@ -1,6 +1,6 @@
 package io.halcyon.router.kv;
 
-/// What a client asked for; the tag of the per-operation metrics.
+/// The type of a client's operation; the tag of the per-operation metrics.
 public enum KvOperation {
   GET,
   PUT,

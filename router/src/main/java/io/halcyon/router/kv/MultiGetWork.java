@@ -12,9 +12,10 @@ import io.halcyon.proto.v1.MultiGetResponse;
 import java.util.Arrays;
 import java.util.List;
 
-/// Reads of several keys at one timestamp. When the request names none, the first shard that is
-/// asked assigns it: that is above everything acknowledged before the call began, on every shard
-/// (docs/internals/read-write-path.md#get-and-scan), so the others read at it. Not thread-safe.
+/// A read of several keys at one timestamp. If the request has no timestamp, the first shard
+/// assigns it. That timestamp is above every write acknowledged on any shard before the call began
+/// (docs/internals/read-write-path.md#get-and-scan), so the other shards read at it. Not
+/// thread-safe.
 final class MultiGetWork implements SplitWork {
   private final MultiGetRequest request;
   private final GetResponse[] results;

@@ -5,13 +5,14 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import java.nio.ByteBuffer;
 
-/// Where the next page of a scan begins. Opaque to clients, and not trusted when it comes back.
+/// The position at which the next page of a scan begins. Opaque to clients, and not trusted when
+/// they send it back.
 ///
 /// Layout: `version (1) | reverse (1) | read timestamp (8) | digest of the range (8) | last key`.
 ///
-/// @param timestamp all pages of a scan read at it; positive
-/// @param digest of the whole range that the first page was asked for
-/// @param lastKey the last stored key of the page before
+/// @param timestamp the read timestamp of all pages of the scan; positive
+/// @param digest the hash of the range in the first page's request
+/// @param lastKey the last stored key of the previous page
 record PageToken(boolean reverse, long timestamp, long digest, ByteString lastKey) {
   private static final byte VERSION = 1;
   private static final int HEADER = 18;

@@ -5,8 +5,8 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Gives ids to writes whose clients sent none, so that the router can retry them (T3). The session
-/// is random at each start. Thread-safe.
+/// Assigns request ids to writes whose clients sent none, so that the router can retry them (T3).
+/// The session part is chosen at random at each start. Thread-safe.
 final class RequestIds {
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();

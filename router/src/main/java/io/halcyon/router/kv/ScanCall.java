@@ -20,13 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one page of an ordered scan over all shards, at one timestamp.
+/// Builds one page of an ordered scan over all shards, at one timestamp.
 ///
-/// When neither the request nor its page token names the timestamp, the first shard assigns it and
-/// the others read at it (docs/internals/read-write-path.md#get-and-scan). Each shard is asked for
-/// about its share of what the page still lacks, so that the pieces in memory stay near the size of
-/// two pages. When the ring moves, all lanes begin anew after the last merged key: no key is missed
-/// or seen twice.
+/// If neither the request nor its page token has a timestamp, the first shard assigns it and the
+/// others read at it (docs/internals/read-write-path.md#get-and-scan). Each shard is asked for
+/// about its share of the items that the page still needs, so that the buffered data stays near two
+/// pages. If the ring changes, all lanes restart after the last merged key, so no key is missed or
+/// returned twice.
 ///
 /// Guarded by its own lock; sends and completions happen outside of it.
 final class ScanCall {
@@ -143,7 +143,7 @@ final class ScanCall {
       asked[lane] = true;
       asks.add(new Ask(generation, lane, shards.get(lane), epoch, piece(merging, lane)));
       if (readAt == 0) {
-        break; // this one assigns the timestamp, the others follow
+        break; // this shard assigns the timestamp; the others are read afterwards
       }
     }
     return asks;

@@ -14,7 +14,8 @@ public record ScanConfig(
     @Describe("Maximum pairs per page.") int pageItemsMax,
     @Describe("Maximum bytes per page; a single larger pair is still returned.") int pageBytesMax,
     @Describe("Maximum keys in one multi-get, batch or conditional request.") int keysMax) {
-  // Below 4 MiB, the usual limit of a received gRPC message, by room for the message's other parts.
+  // Just below 4 MiB, the usual limit of a received gRPC message, to leave space for the message's
+  // other fields.
   private static final int PAGE_BYTES_DEFAULT = (4 << 20) - (64 << 10);
 
   public static final ScanConfig DEFAULT =

@@ -12,8 +12,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the shards' pieces of an ordered scan into one page (a k-way merge with a heap). A lane
-/// is one shard's stream of pieces; the page grows as long as every lane that is not exhausted has
-/// something buffered.
+/// is one shard's stream of pieces. The page can grow while every lane that is not exhausted has a
+/// buffered item.
 ///
 /// Pure and not thread-safe.
 final class ScanMerge {
@@ -34,7 +34,7 @@ final class ScanMerge {
   private int bytes;
   private boolean full;
 
-  /// @param range what is left to scan
+  /// @param range the remaining range to scan
   ScanMerge(ScanRange range, int laneCount, int itemsMax, int bytesMax) {
     this.range = range;
     this.itemsMax = itemsMax;
@@ -45,7 +45,7 @@ final class ScanMerge {
     restart(laneCount);
   }
 
-  /// Forgets what is buffered and begins anew with other lanes, after the page's last item.
+  /// Discards the buffered items and restarts with new lanes, after the page's last item.
   void restart(int laneCount) {
     lanes.clear();
     heads.clear();
@@ -55,10 +55,10 @@ final class ScanMerge {
     hungryCount = laneCount;
   }
 
-  /// Takes a piece of a lane that was hungry.
+  /// Adds a piece to a lane whose buffer was empty.
   ///
-  /// @param resume where the next piece begins, if there is more; empty: after the last item
-  /// @throws HalcyonException with `Internal` if the piece is not in order or out of range
+  /// @param resume where the next piece begins, if there is more; empty for after the last item
+  /// @throws HalcyonException with `Internal` if the piece is out of order or out of range
   void add(int index, List<KeyValue> items, boolean more, ByteString resume) {
     Lane lane = lanes.get(index);
     ScanRange expected = remaining(index);
@@ -84,7 +84,7 @@ final class ScanMerge {
     }
   }
 
-  /// Moves items into the page until it is full or a lane has run dry.
+  /// Moves items into the page until it is full or a lane needs its next piece.
   void advance() {
     while (!full && !heads.isEmpty() && hungryCount == 0) {
       Lane lane = heads.remove();
@@ -107,7 +107,7 @@ final class ScanMerge {
     }
   }
 
-  /// Returns the lanes that must be asked for their next piece before the page can grow.
+  /// Returns the lanes whose next piece must be fetched before the page can grow.
   List<Integer> hungry() {
     List<Integer> hungry = new ArrayList<>();
     for (int i = 0; i < lanes.size(); i++) {
@@ -122,7 +122,7 @@ final class ScanMerge {
     return lane.more && lane.buffered.isEmpty();
   }
 
-  /// Returns what a lane has still to deliver.
+  /// Returns the range that a lane has not delivered yet.
   ScanRange remaining(int index) {
     ByteString last = lanes.get(index).last;
     ByteString resume = lanes.get(index).resume;
@@ -130,7 +130,7 @@ final class ScanMerge {
     return resume == null ? behind : behind.from(resume);
   }
 
-  /// Returns whether the range holds no possible key behind the page.
+  /// Returns whether the range after the page's last item is empty.
   boolean remainingIsEmpty() {
     return rest().isEmpty();
   }
@@ -144,7 +144,7 @@ final class ScanMerge {
     return full || exhausted();
   }
 
-  /// Returns whether nothing is left behind the page.
+  /// Returns whether no items remain after the page.
   boolean exhausted() {
     return heads.isEmpty() && hungryCount == 0;
   }

@@ -12,7 +12,7 @@ record ScanRange(ByteString start, ByteString end, boolean reverse) {
   private static final ByteString AFTER_LAST = ByteString.copyFrom(new byte[] {StoredKey.KV + 1});
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-  /// Returns the part of a range that lies in the KV keyspace; an empty bound is the keyspace's.
+  /// Clamps a range to the KV keyspace. An empty bound stands for the keyspace's bound.
   static ScanRange within(ByteString start, ByteString end, boolean reverse) {
     ByteString from = ORDER.compare(start, FIRST) < 0 ? FIRST : start;
     ByteString to = end.isEmpty() || ORDER.compare(end, AFTER_LAST) > 0 ? AFTER_LAST : end;
@@ -43,7 +43,7 @@ record ScanRange(ByteString start, ByteString end, boolean reverse) {
     return reverse ? order > 0 : order < 0;
   }
 
-  /// Returns a hash that tells ranges apart; page tokens carry it.
+  /// Returns a hash that identifies the range; page tokens carry it.
   long digest() {
     byte[] bytes =
         ByteString.copyFrom(new byte[] {(byte) (start.size() >>> 8), (byte) start.size()})

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a call that reads several keys: groups them by shard, sends each shard its part, splits a
-/// part anew when the ring has moved, and ends when every part has ended.
+/// Runs a multi-key read as a scatter-gather. It groups the keys by shard, sends each shard its
+/// part, splits a part again if the ring has changed, and completes when all parts have.
 ///
 /// Guarded by its own lock; sends and completions happen outside of it.
 final class SplitCall {
@@ -49,7 +49,7 @@ final class SplitCall {
     split(IntStream.range(0, work.size()).boxed().toList(), 0);
   }
 
-  /// Splits some of the keys; they count as one outstanding part until then.
+  /// Groups the given keys by shard. Until that is done, they count as one outstanding part.
   private void split(List<Integer> indices, int round) {
     dispatcher.withMap(
         round, deadlineNanos, map -> send(partsOf(indices, map)), late -> ended(null, late));
@@ -110,8 +110,8 @@ final class SplitCall {
     released.forEach(this::sendPart);
   }
 
-  /// A part has ended, or the split itself has failed; the last one ends the call, or splits anew
-  /// what was refused.
+  /// Handles the end of a part, or a failure of the split itself. After the last part, it completes
+  /// the call or splits the rejected keys again.
   private void ended(@Nullable Part part, @Nullable Failure failed) {
     List<Integer> again = List.of();
     Failure end = null;
@@ -153,7 +153,7 @@ final class SplitCall {
     } else if (failure == null) {
       failure = failed;
     }
-    // Parts that wait for the first are split anew with it, or end with it.
+    // Parts that wait for the first part are split again with it, or fail with it.
     outstanding -= waiting.size();
     waiting.forEach(waits -> refused.addAll(waits.indices()));
     waiting.clear();

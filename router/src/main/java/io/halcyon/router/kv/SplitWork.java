@@ -5,31 +5,31 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import java.util.List;
 
-/// A call that reads several keys, as {@link SplitCall} sees it: how to make the part for one
-/// shard, and how to put the answers together. Its owner calls it under one lock.
+/// A multi-key read as {@link SplitCall} sees it: it builds the request for each shard and merges
+/// the responses. Its owner calls it under one lock.
 interface SplitWork {
   /// Returns how many keys the call has.
   int size();
 
-  /// Returns a stored key, by its place in the call.
+  /// Returns the stored key at an index of the call.
   ByteString key(int index);
 
-  /// Returns whether one part must be answered before the others can be made.
+  /// Returns whether one part must complete before the others can be built.
   boolean oneFirst();
 
-  /// Returns whether the first try of a part may go to any replica.
+  /// Returns whether the first attempt of a part may go to any replica.
   boolean fromAnyReplica();
 
-  /// Makes the part for one shard.
+  /// Builds the request for one shard.
   ///
-  /// @param indices places in the call, ascending
+  /// @param indices the indices of its keys in the call, ascending
   Call part(List<Integer> indices);
 
-  /// Takes a part's answer.
+  /// Merges a part's response.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException if it does not fit the part
+  /// @throws io.halcyon.core.failure.HalcyonException if the response does not match the part
   void merge(List<Integer> indices, CallResult result);
 
-  /// Returns the whole answer.
+  /// Returns the merged response.
   CallResult answer();
 }

@@ -23,10 +23,11 @@ import io.halcyon.proto.v1.Write;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 
-/// Translates between the keys of the public calls, which are the user's, and stored keys, which
-/// everything behind them uses. Pure.
+/// Converts between the user keys of the public API and the stored keys that all internal code
+/// uses. Pure.
 ///
-/// Requests: throws {@link HalcyonException} with `Invalid` for a key that could not be stored.
+/// Converting a request throws {@link HalcyonException} with `Invalid` for a key that cannot be
+/// stored.
 public final class UserKeys {
   private static final ByteString KEYSPACE = ByteString.copyFrom(new byte[] {StoredKey.KV});
 
@@ -101,7 +102,7 @@ public final class UserKeys {
     return new Span(first, behind);
   }
 
-  // A bound may be longer than any key; it is still a bound.
+  // A range bound may be longer than the longest key.
   private static ByteString bound(ByteString key) {
     if (key.size() > 2 * StoredKey.KEY_BYTES_MAX) {
       throw new HalcyonException(

@@ -38,13 +38,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The key-value calls that are transactions of the router: writes with a lease, a fence or their
-/// previous value, and the deletion and count of a range.
+/// The key-value calls that the router runs as transactions: writes that have a lease or a fence or
+/// return the previous value, and range deletion and count.
 ///
-/// Previous values are too large to be remembered with an outcome. They are read afterwards, just
-/// below the commit's timestamp, which gives a repeated request the same ones.
+/// Previous values are too large to store with a request's outcome. They are read afterwards, just
+/// below the commit timestamp, so a retried request gets the same values.
 ///
-/// Thread-safe. Blocks: for virtual threads.
+/// Thread-safe. Blocks; call it from virtual threads.
 public final class KeyOperations implements LeaseStatements {
   private static final int DELETED_KEYS_MAX = 100_000;
   private static final int DELETED_KEY_BYTES_MAX = 16 << 20;
@@ -73,7 +73,8 @@ public final class KeyOperations implements LeaseStatements {
         request.hasFence() ? request.getFence() : null);
   }
 
-  /// Returns the privileges that the deletion of a range needs; its count tells of the keys.
+  /// Returns the privileges that a range deletion needs. Its count reveals which keys existed, so
+  /// it needs READ.
   public static List<KeyUse> uses(DeleteRangeRequest request) {
     return uses(
         UserKeys.range(request.getStart(), request.getEnd()),
@@ -205,7 +206,7 @@ public final class KeyOperations implements LeaseStatements {
     Outcome outcome =
         transactions.once(
             transactions.name(requester, request.getRequestId(), request),
-            LeaseKeys.lock(request.getStart()), // any key that follows from the request
+            LeaseKeys.lock(request.getStart()), // any key that is derived from the request
             txn -> delete(txn, request, range));
     DeleteRangeResponse.Builder response =
         Records.parse(DeleteRangeResponse.parser(), outcome.answer()).toBuilder()
@@ -273,7 +274,7 @@ public final class KeyOperations implements LeaseStatements {
     return (row.version().exists() ? previous.setFound(pair(row)) : previous).build();
   }
 
-  /// The write has taken effect, so no failure from here on may say that it has not.
+  /// The write has committed, so a failure from here on must not claim that it had no effect.
   private <R> R before(long committedAt, Function<BlockingTransaction, R> read) {
     try {
       return transactions.read(committedAt - 1, 0, read);

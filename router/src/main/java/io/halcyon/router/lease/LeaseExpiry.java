@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends the leases whose time has passed. Every router does, so none is needed for it; the lock on
-/// a lease's record orders them. Looking at the queue is one read of one shard, and no transaction.
+/// Ends expired leases. Every router runs this, so no single router is needed; the lock on a
+/// lease's record serializes them. Polling the expiry queue is one read of one shard, without a
+/// transaction.
 public final class LeaseExpiry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -117,7 +118,8 @@ public final class LeaseExpiry implements AutoCloseable {
     }
   }
 
-  /// Returns whether the lease is gone; one that was renewed is queued for its new deadline.
+  /// Returns whether the lease is gone. A lease that was renewed is queued again for its new
+  /// deadline.
   private static boolean expire(BlockingTransaction txn, long id) {
     LeaseTable leases = new LeaseTable(txn);
     StoredLease lease = leases.lock(id);

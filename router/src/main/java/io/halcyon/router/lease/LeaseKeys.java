@@ -10,8 +10,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// The stored keys of leases and locks. They are rows of a table number that no catalog has, so
-/// scans, watches, feeds, exports and restores pass over them.
+/// The stored keys of leases and locks. They are rows of a storage id that is in no catalog, so
+/// scans, watches, feeds, exports and restores skip them.
 ///
 /// | index | columns | on the shard of | value |
 /// |---|---|---|---|
@@ -85,7 +85,7 @@ final class LeaseKeys {
     return prefix.array();
   }
 
-  /// A key may be too long to be part of another.
+  /// Keys are hashed because they may be too long to embed in another key.
   private static byte[] hash(byte[] bytes) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);

@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The leases as one transaction sees and changes them.
+/// Reads and writes leases within one transaction.
 ///
-/// A key and its attachment are written by one transaction, so their versions have one timestamp.
-/// The key is attached for as long as that is so: any later write detaches it, without having to
-/// know of leases.
+/// A key and its attachment are written by the same transaction, so their versions have the same
+/// timestamp. The key is attached only while the timestamps match. Any later write therefore
+/// detaches it, without knowing about leases.
 final class LeaseTable {
-  /// What a lease holds must fit into the one transaction that ends it.
+  /// A lease's keys and locks must fit into the one transaction that ends it.
   private static final int ENTRIES_MAX = 5_000;
 
   private static final int ENTRY_BYTES_MAX = 1 << 20;
 
-  /// Values come with their timestamps, and may have a megabyte each.
+  /// Reading a key's timestamp also returns its value, which may be a megabyte.
   private static final int KEYS_PER_READ = 32;
 
   private final BlockingTransaction txn;
@@ -53,7 +53,7 @@ final class LeaseTable {
     return lease.getDeadlineMillis() <= txn.nowMillis();
   }
 
-  /// @throws HalcyonException with `Denied` if there is a lease, and it is another role's
+  /// @throws HalcyonException with `Denied` if the lease exists and belongs to another role
   static void checkOwner(long id, @Nullable StoredLease lease, long role) {
     if (lease != null && lease.getRole() != role) {
       throw new HalcyonException(new Failure.Denied("lease " + id + " belongs to another role"));

@@ -18,7 +18,7 @@ import io.halcyon.router.transact.BlockingTransactions.Requester;
 import io.halcyon.rpc.release.Levels;
 import java.time.Duration;
 
-/// Grants, renews, revokes and describes leases. Thread-safe. Blocks: for virtual threads.
+/// Grants, renews, revokes and describes leases. Thread-safe. Blocks; call it from virtual threads.
 public final class Leases {
   private static final Duration TTL_MIN = Duration.ofSeconds(1);
   private static final Duration TTL_MAX = Duration.ofDays(365);
@@ -45,7 +45,7 @@ public final class Leases {
                   + ": finish the upgrade with halcyon admin upgrade finalize"));
     }
     Named named = transactions.name(requester, request.getRequestId(), request);
-    // A repetition has the same id, and so finds the outcome at the same shard.
+    // A retry derives the same lease id, so it finds the outcome on the same shard.
     long id = Math.max(1, named.binding().request() >>> 1);
     Outcome outcome =
         transactions.once(
@@ -80,7 +80,7 @@ public final class Leases {
             return gone(id);
           }
           if (leases.isExpired(lease)) {
-            // Else a router with a slower clock could still renew it.
+            // Otherwise a router with a slower clock could still renew it.
             leases.end(id, lease);
             return gone(id);
           }

@@ -16,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The versions of one lock's record after a timestamp, for a thread that waits for them.
+/// Watches one lock's record for versions after a timestamp, on behalf of a blocking thread.
 final class LockChanges implements WatchSink, AutoCloseable {
   private static final int BUFFERED_MAX = 2;
 
@@ -30,7 +30,7 @@ final class LockChanges implements WatchSink, AutoCloseable {
     watch.start();
   }
 
-  /// Returns the next versions, in order; none if there were none in time.
+  /// Returns the next versions, in order; empty on timeout.
   List<StoredLock> poll(long nanos) {
     WatchResponse message;
     try {

@@ -8,8 +8,8 @@ import io.halcyon.router.transact.BlockingTransaction;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
 
-/// The locks as one transaction sees and changes them. A lock is a queue of leases, whose first
-/// holds it; a lock that nobody wants has no record.
+/// Reads and writes locks within one transaction. A lock is a queue of leases, and the first lease
+/// holds it. A lock with no holder has no record.
 final class LockTable {
   private static final int CLAIMS_MAX = 900;
 
@@ -34,7 +34,7 @@ final class LockTable {
         : Records.parse(StoredLock.parser(), value);
   }
 
-  /// Returns a lease's place in the queue: 0 for the holder, -1 if it has none.
+  /// Returns a lease's position in the queue: 0 for the holder, -1 if it is not queued.
   static int place(StoredLock lock, long lease) {
     return lock.getClaimsList().stream().map(StoredLock.Claim::getLease).toList().indexOf(lease);
   }
@@ -64,8 +64,9 @@ final class LockTable {
     return place >= 0;
   }
 
-  /// A token is never above the timestamp of the commit that issues it. So the snapshot, which has
-  /// seen the record's deletion, is above all earlier tokens even if the record is gone.
+  /// A fencing token is never above the timestamp of the commit that issues it. A snapshot that
+  /// sees the record's deletion is therefore above all earlier tokens, even though the record is
+  /// gone.
   private long nextToken(StoredLock before) {
     return Math.max(before.getToken() + 1, txn.readTimestamp());
   }

@@ -25,19 +25,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Locks and elections. Thread-safe. Blocks: for virtual threads.
+/// Implements distributed locks and leader elections. Thread-safe. Blocks; call it from virtual
+/// threads.
 public final class Locks {
   private static final int VALUE_BYTES_MAX = 1024;
 
-  /// How often a waiting call looks whether its client is still there.
+  /// How often a waiting call checks whether its client is still connected.
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The client's end of an observation.
+  /// The response stream of an `Observe` call.
   public interface Observer {
-    /// Returns whether the client is still there.
+    /// Returns whether the client is still connected.
     boolean wanted();
 
-    /// Sends a holder; returns false instead if the client takes no more for now.
+    /// Sends a holder. Returns false, without sending, if the client is not ready for more.
     boolean offer(LockHolder holder);
   }
 
@@ -53,9 +54,9 @@ public final class Locks {
     this.clock = clock;
   }
 
-  /// Returns the privilege that a lock needs: that on the key of its name.
+  /// Returns the privilege that a lock needs, which is the privilege on its name as a key.
   ///
-  /// @throws HalcyonException if the name could not be a key
+  /// @throws HalcyonException if the name is not a valid key
   public static List<KeyUse> uses(KeyRight right, ByteString name) {
     if (name.isEmpty()) {
       throw Records.invalid("a lock's name must not be empty");
@@ -172,8 +173,8 @@ public final class Locks {
     return holder(read(request.getName(), requester.millis()).lock());
   }
 
-  /// Tells the holder and its changes until the client leaves. A slow client misses some, but never
-  /// the last.
+  /// Streams the holder and its changes until the client disconnects. A slow client misses some
+  /// changes, but never the last.
   public void observe(ObserveRequest request, Observer observer) {
     Seen seen = read(request.getName(), 0);
     LockHolder last = holder(seen.lock());

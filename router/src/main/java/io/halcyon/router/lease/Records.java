@@ -8,7 +8,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.txn.record.Value;
 
-/// Messages as stored values, and the failures of this package. Stateless.
+/// Encodes and decodes protobuf messages as stored values, and creates this package's failures.
+/// Stateless.
 final class Records {
   private Records() {}
 
@@ -32,7 +33,7 @@ final class Records {
     return new HalcyonException(new Failure.Invalid(detail));
   }
 
-  /// A lease or a lock is not in the state that a request needs.
+  /// Returns the failure for a lease or lock that is not in the state that a request needs.
   static HalcyonException refused(String detail) {
     return new HalcyonException(new Failure.WrongValue(detail));
   }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /// Counts latencies in the buckets of `MetricSample.latency_counts`. All routers and releases share
 /// these buckets, so counts can be added before a quantile is taken. Thread-safe.
 public final class LatencyHistogram {
-  /// Reaches an hour.
+  /// Covers latencies of up to an hour.
   public static final int BUCKETS = 128;
 
   /// Four buckets for each doubling keep a quantile within 10 % of the true value.

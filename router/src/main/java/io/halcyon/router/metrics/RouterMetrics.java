@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
-/// What a router counts and times; scraped as Prometheus text. Thread-safe.
+/// The router's counters, timers and gauges, scraped as Prometheus text. Thread-safe.
 public final class RouterMetrics implements KvEvents, DispatchEvents, AutoCloseable {
   private static final Duration LATENCY_MIN = Duration.ofNanos(100_000);
   private static final Duration LATENCY_MAX = Duration.ofSeconds(10);
@@ -93,7 +93,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
         .maximumExpectedValue(LATENCY_MAX);
   }
 
-  /// A statement of SQL has ended after so long.
+  /// Records the duration of an SQL statement.
   public void statement(long nanos) {
     statements.record(nanos, TimeUnit.NANOSECONDS);
     unsampledLatencies.record(nanos);
@@ -111,7 +111,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
         .setConnections(sql.connectionCount());
   }
 
-  /// Returns what transactions tell.
+  /// Returns the listener that records transaction metrics.
   public TransactionEvents transactions() {
     return transactions;
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What transactions count and time. Thread-safe.
+/// The counters and timers of transactions. Thread-safe.
 final class TransactionMetrics implements TransactionEvents {
   private static final Duration LATENCY_MIN = Duration.ofNanos(100_000);
   private static final Duration LATENCY_MAX = Duration.ofSeconds(60);

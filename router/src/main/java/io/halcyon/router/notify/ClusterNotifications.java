@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows the notifications of the cluster while a session of this router listens, and hands them
-/// to all that do. A watch that ends is begun anew where it stood. If that is no longer possible,
-/// the listeners learn that they have missed something.
+/// Watches the cluster's notifications while any session of this router listens, and delivers them
+/// to all listeners. A watch that ends is restarted from its cursor. If that is no longer possible,
+/// the listeners fail with an error that notifications may have been lost.
 ///
-/// Thread-safe. The lock is for sessions' threads, which may block; event loops only read the
+/// Thread-safe. Only threads that may block take the lock; event loops only read the set of
 /// listeners.
 public final class ClusterNotifications implements NotificationFeed {
   private static final Logger log = LoggerFactory.getLogger(ClusterNotifications.class);
 
-  /// How often in a row a watch may end that has told nothing.
+  /// How many consecutive watches may end without delivering a message.
   private static final int FRUITLESS_MAX = 10;
 
   private final Watches watches;
@@ -44,8 +44,7 @@ public final class ClusterNotifications implements NotificationFeed {
   @GuardedBy("lock")
   private @Nullable Following following;
 
-  /// @param now returns a timestamp above which everything will commit that has not begun to;
-  ///   blocks
+  /// @param now supplies a timestamp below every commit that has not started yet; blocks
   public ClusterNotifications(Watches watches, LongSupplier now) {
     this.watches = watches;
     this.now = now;
@@ -84,7 +83,7 @@ public final class ClusterNotifications implements NotificationFeed {
     }
   }
 
-  /// Goes on behind a watch that has ended, if nothing is lost by that.
+  /// Restarts a watch that has ended, if no notification is lost by doing so.
   private void goOn(Following ended, Failure failure) {
     synchronized (lock) {
       if (following != ended) {
@@ -112,7 +111,7 @@ public final class ClusterNotifications implements NotificationFeed {
     }
   }
 
-  /// One watch. Called by its event loop only, but for {@link #cancel}.
+  /// The sink of one watch. Called only by the watch's event loop, except for {@link #cancel}.
   private final class Following implements WatchSink {
     private volatile Cursor told;
     private volatile int fruitless;
@@ -137,7 +136,7 @@ public final class ClusterNotifications implements NotificationFeed {
 
     @Override
     public boolean ready() {
-      // Listeners bound what they keep.
+      // Each listener limits its own buffer.
       return true;
     }
 

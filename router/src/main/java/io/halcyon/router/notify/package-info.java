@@ -1,6 +1,6 @@
-/// Brings notifications to the sessions of this router: one watch of the rows that hold them, as
-/// long as anybody listens. Knows neither clients nor how they are told. Start reading at {@link
-/// io.halcyon.router.notify.ClusterNotifications}.
+/// Delivers `NOTIFY` notifications to this router's sessions. One watch on the notification rows
+/// runs while any session listens. It knows neither clients nor wire protocols. Start reading at
+/// {@link io.halcyon.router.notify.ClusterNotifications}.
 @NullMarked
 package io.halcyon.router.notify;
 

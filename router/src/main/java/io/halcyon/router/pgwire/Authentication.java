@@ -16,8 +16,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/// Has a client prove who he is: by a certificate of his name, else by a password with
-/// SCRAM-SHA-256, which over TLS may be bound to the channel. Owned by the connection's thread.
+/// Authenticates a client: by a certificate for its user name, or otherwise by password with
+/// SCRAM-SHA-256, with optional channel binding over TLS. Owned by the connection's thread.
 final class Authentication {
   private static final String MECHANISM = "SCRAM-SHA-256";
   private static final String BOUND_MECHANISM = "SCRAM-SHA-256-PLUS";
@@ -35,8 +35,8 @@ final class Authentication {
     this.writer = writer;
   }
 
-  /// @return whether he has proved it; false if everybody is believed
-  /// @throws SqlError if he cannot, or may not log in
+  /// @return true if the client is authenticated; false if authentication is off
+  /// @throws SqlError if authentication fails, or the role may not log in
   boolean prove(String user, Socket socket) throws IOException {
     if (access.isOpen()) {
       return false;

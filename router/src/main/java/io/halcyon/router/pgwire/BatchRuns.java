@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the runs of a driver's batch together, as far as its messages have come
-/// (docs/internals/sql-execution.md#batches). These are only looked at here: each is then read and
-/// answered as any other, but an Execute finds its outcome waiting. For updates and deletes only
-/// the rows are fetched together. Whatever fails in between undoes the transaction, and so all of
-/// them.
+/// Executes the statements of a driver's batch together, as far as their messages have arrived
+/// (docs/internals/sql-execution.md#batches). This class only peeks at those messages. Each is
+/// later read and answered normally, but its Execute finds the result ready. For updates and
+/// deletes, only the rows are fetched together. Any failure in between aborts the transaction, and
+/// so undoes all of them.
 ///
 /// Owned by the connection's thread.
 final class BatchRuns {
@@ -25,10 +25,10 @@ final class BatchRuns {
   private final MessageReader reader;
   private final Deque<Rows> made = new ArrayDeque<>();
 
-  /// What has been run last, since the last Sync.
+  /// The statement most recently executed since the last Sync.
   private @Nullable Prepared last;
 
-  /// So many of the next runs are made one by one.
+  /// The number of upcoming executions that must run individually.
   private int singly;
 
   BatchRuns(SqlSession session, MessageReader reader) {
@@ -36,7 +36,8 @@ final class BatchRuns {
     this.reader = reader;
   }
 
-  /// Returns the outcome of a run, if it is one of a series; else null, and it is still to be made.
+  /// Returns the result of an execution that is part of a batch. Otherwise returns null, and the
+  /// caller must execute the statement.
   @Nullable Rows run(NamedStatement named, Prepared prepared, @Nullable Object[] parameters)
       throws IOException {
     boolean again = prepared.equals(last);
@@ -55,8 +56,8 @@ final class BatchRuns {
     return made.poll();
   }
 
-  /// Adds the parameters of each Bind of the statement that is here with its Execute, up to
-  /// anything else than these and a Describe between them.
+  /// Adds the parameters of each buffered Bind and Execute pair of this statement. Stops at any
+  /// other message, except a Describe between the two.
   private void addFollowing(NamedStatement named, List<@Nullable Object[]> all) throws IOException {
     Supplier<@Nullable Message> ahead = reader.ahead();
     try {
@@ -77,11 +78,11 @@ final class BatchRuns {
         all.add(parameters);
       }
     } catch (SqlError _) {
-      // The series ends before this message, which fails in the same way when it is read.
+      // The batch ends before this message, which fails in the same way when it is read.
     }
   }
 
-  /// Something else than a run of a prepared statement has come.
+  /// Ends the batch, because something other than an execution of a prepared statement has arrived.
   void end() {
     made.clear();
     last = null;

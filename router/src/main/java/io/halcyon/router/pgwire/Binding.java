@@ -11,13 +11,13 @@ import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the parts of a Bind that follow its names. Stateless.
+/// Decodes the fields of a Bind message that follow the portal and statement names. Stateless.
 final class Binding {
   private Binding() {}
 
   /// Reads the values of a statement's parameters.
   ///
-  /// @throws SqlError if they are not as many, or not of their types
+  /// @throws SqlError if their number or types do not match the statement
   static @Nullable Object[] parameters(
       Message message, NamedStatement statement, SqlSession session) {
     int[] given = formats(message);

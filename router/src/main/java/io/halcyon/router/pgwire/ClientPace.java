@@ -9,22 +9,22 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a session's room when the connection waits for its client: one who stalls while he holds
-/// much that others lack loses his session. Thread-safe.
+/// Marks a session's memory reservation as stalled while the connection waits for its client. A
+/// session that stalls while it holds memory that other requests need is evicted. Thread-safe.
 final class ClientPace {
-  /// So much is written at a time: a client who takes as much has moved.
+  /// The size of one socket write. A client that accepts this much counts as making progress.
   private static final int PIECE_BYTES = 64 << 10;
 
   private volatile @Nullable OpenSession session;
 
-  /// The connection has a session from now on.
+  /// Sets the connection's session.
   void serves(OpenSession open) {
     session = open;
   }
 
-  /// Waits for room for a message that has been announced.
+  /// Waits for memory for a message whose length has been read.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it gets none
+  /// @throws io.halcyon.sql.error.SqlError if the memory cannot be reserved
   void awaitMessage(int bytes) {
     OpenSession open = session;
     if (open != null) {
@@ -58,7 +58,7 @@ final class ClientPace {
         return count;
       }
 
-      /// By reading, which a socket's own does, too, but unseen.
+      /// Skips by reading. The socket's own `skip` also reads, but would bypass the stall tracking.
       @Override
       public long skip(long count) throws IOException {
         byte[] dropped = new byte[Math.clamp(count, 0, PIECE_BYTES)];

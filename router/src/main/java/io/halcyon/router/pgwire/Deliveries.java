@@ -10,17 +10,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells a client what its session is notified of, outside of transactions only: before it is asked
-/// to speak, and while it says nothing.
+/// Sends a session's notifications to its client, only outside transactions: before ReadyForQuery,
+/// and while the client is idle.
 ///
-/// The connection's thread owns what is written to the client. While it waits for the client to
-/// speak, whoever holds this object's lock does, on threads that live as long as there is something
-/// to tell.
+/// The connection's thread owns the output stream. While that thread waits for a client message,
+/// the holder of this object's lock owns it instead. Such writes run on short-lived threads that
+/// exit when no notification is pending.
 final class Deliveries {
   private static final Logger log = LoggerFactory.getLogger(Deliveries.class);
 
-  /// How long a client waits for the answer to what has notified its own session. Whatever takes
-  /// longer comes when it comes.
+  /// How long a response is delayed for the notifications that the session sent to itself. Slower
+  /// ones are delivered asynchronously.
   private static final Duration OWN_PATIENCE = Duration.ofSeconds(1);
 
   private final WireClient client;
@@ -31,9 +31,9 @@ final class Deliveries {
   @GuardedBy("this")
   private boolean idle;
 
-  /// @param database id of the session's
-  /// @param bytesMax most that may wait for the client
-  /// @param cutOff closes the connection, whatever it does
+  /// @param database the id of the session's database
+  /// @param bytesMax the maximum size of the notifications queued for the client
+  /// @param cutOff closes the connection in any state
   Deliveries(WireClient client, int database, long bytesMax, Runnable cutOff) {
     this.client = client;
     this.cutOff = cutOff;
@@ -44,10 +44,10 @@ final class Deliveries {
     return listener;
   }
 
-  /// Ends an answer, behind what there is to tell.
+  /// Sends the pending notifications, then ReadyForQuery.
   ///
-  /// @param state of the transaction, as the protocol has it
-  /// @throws SqlError if the connection must end
+  /// @param state the transaction status indicator of the protocol
+  /// @throws SqlError if the connection must be closed
   void ready(char state) {
     boolean outside = state == 'I';
     if (outside) {
@@ -62,7 +62,7 @@ final class Deliveries {
     }
   }
 
-  /// The connection's thread is about to write again.
+  /// Returns the output stream to the connection's thread, which is about to write.
   synchronized void clientSpeaks() {
     idle = false;
   }
@@ -74,7 +74,7 @@ final class Deliveries {
   }
 
   private synchronized void tellIdle() {
-    // Before looking: what comes behind the look wakes another one.
+    // Clear the flag before polling, so that a later notification starts another thread.
     woken.set(false);
     if (!idle) {
       return;

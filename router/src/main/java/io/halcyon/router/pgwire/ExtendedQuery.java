@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ExtendedQuery {
   private static final int PORTAL_BYTES = 256;
 
-  /// An unnamed statement of more characters is kept as its text alone once its transaction is
-  /// over.
+  /// For a longer unnamed statement, only the text is retained after its transaction ends.
   private static final int UNNAMED_CHARS_MAX = 2 << 10;
 
   private final SqlSession session;
@@ -45,21 +44,21 @@ final class ExtendedQuery {
   private final BatchRuns runs;
   private String text = "";
 
-  /// The unnamed statement, from its Parse until a transaction ends or its client is told about it.
+  /// The unnamed statement, from its Parse until it is described or a transaction ends.
   private @Nullable Parsed untold;
 
   /// The statement that was parsed last, until its transaction ends.
   private @Nullable Parsed fresh;
 
-  /// The portal whose description is to be sent with its rows.
+  /// The portal whose description is deferred until its rows are sent.
   private @Nullable Portal owed;
 
   /// A prepared statement.
   ///
-  /// @param oids the types of the parameters as the client is told them
-  /// @param statement null if the text has none
-  /// @param prepared null for what the session itself runs
-  /// @param shelved whether nothing is kept but its text and the types of its parameters
+  /// @param oids the parameter types as reported to the client
+  /// @param statement null for an empty query
+  /// @param prepared null for a statement that the session executes itself
+  /// @param shelved whether only the text and the parameter types are retained
   private record Parsed(
       NamedStatement named,
       List<Integer> oids,
@@ -83,11 +82,11 @@ final class ExtendedQuery {
     final int[] formats;
     @Nullable Cursor cursor;
     SessionStatistics.@Nullable Execution execution;
-    // Of what the session itself runs, once that has begun.
+    // The unsent rows of a statement that the session executes itself, once it has started.
     @Nullable UnsentRows unsent;
     boolean over;
-    // Where its BindComplete was written, until the Execute that came with its Bind has run; else
-    // -1.
+    // The output position of its BindComplete, until the Execute that arrived with its Bind has
+    // run; otherwise -1.
     long boundAt = -1;
 
     Portal(Parsed parsed, @Nullable Object[] parameters, int[] formats) {
@@ -108,7 +107,7 @@ final class ExtendedQuery {
     session.own().fetchAlsoFrom(this::rowsOf);
   }
 
-  /// Returns the text of the statement that was last spoken of.
+  /// Returns the text of the statement that a message last referred to.
   String text() {
     return text;
   }
@@ -158,7 +157,7 @@ final class ExtendedQuery {
     Parsed parsed =
         new Parsed(
             named, ClientParameters.described(oids, types), statement, counted, prepared, false);
-    // What is made of the unnamed one has the room of its request.
+    // The unnamed statement's syntax tree and plan are covered by its request's memory reservation.
     statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
     if (prepared != null && !name.isEmpty()) {
       prepared.chargePlansTo(statements.extraMemory(name));
@@ -190,7 +189,8 @@ final class ExtendedQuery {
     portals.put(portal, made, bytes);
     boolean lasts = !portal.isEmpty() && session.state() == SqlSession.State.BLOCK;
     if (lasts && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
-      // It is a driver's cursor, which must not show what is written before its first Execute.
+      // This is a driver's cursor, which must not see writes made between Bind and its first
+      // Execute.
       try (var _ = session.watch()) {
         var _ = opened(made, prepared, true);
       }
@@ -199,7 +199,7 @@ final class ExtendedQuery {
     client.plain('2');
   }
 
-  /// Returns whether a portal's Execute is here already, behind nothing but its Describe.
+  /// Returns whether the portal's Execute is already buffered, with at most its Describe in front.
   private boolean isExecutedNext(String portal) throws IOException {
     if (!(reader.isNext('E') || reader.isNext('D'))) {
       return false;
@@ -212,9 +212,9 @@ final class ExtendedQuery {
     return next != null && next.type() == 'E' && next.text().equals(portal);
   }
 
-  /// A statement that DDL has made stale fails at Bind, before BindComplete: only then do drivers
-  /// prepare it again. The look at the catalog may cost a round trip, so where Execute follows at
-  /// once it is left to that, which takes the BindComplete back.
+  /// A statement that DDL has invalidated must fail at Bind, before BindComplete, because only then
+  /// do drivers prepare it again. Checking the catalog may cost a round trip. If Execute follows at
+  /// once, the check is therefore left to Execute, which retracts the BindComplete on failure.
   @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
   private void revalidate(Parsed parsed) {
     Prepared prepared = parsed.prepared();
@@ -248,7 +248,7 @@ final class ExtendedQuery {
     return portal;
   }
 
-  /// Reads whether a message is about a statement, rather than a portal.
+  /// Reads whether a message refers to a statement rather than a portal.
   private static boolean ofStatement(Message message) {
     int kind = message.int8();
     if (kind != 'S' && kind != 'P') {
@@ -260,7 +260,7 @@ final class ExtendedQuery {
   void describe(Message message) throws IOException {
     boolean ofStatement = ofStatement(message);
     String name = message.text();
-    // To the protocol a cursor that was declared is a portal.
+    // In the protocol, a declared cursor is a portal.
     List<OutputColumn> ofCursor =
         ofStatement || portals.get(name) != null ? null : session.own().columnsOfCursor(name);
     if (ofCursor != null) {
@@ -281,9 +281,9 @@ final class ExtendedQuery {
     untold = null;
   }
 
-  /// Returns whether a portal can be described when it runs. PostgreSQL locks tables from Parse on;
-  /// here their columns may change until Execute, which must not fail a client that has sent both
-  /// at once and relies on nothing yet.
+  /// Returns whether a portal's description can be deferred until it executes. PostgreSQL locks
+  /// tables from Parse on, but here their columns may change until Execute. Such a change must not
+  /// fail a client that has sent both messages together and does not depend on a description yet.
   @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
   private boolean mayWait(Portal portal) throws IOException {
     Prepared prepared = portal.parsed.prepared();
@@ -370,7 +370,7 @@ final class ExtendedQuery {
         && (most <= 0 || !prepared.onlyReads())
         && session.state() == SqlSession.State.IDLE
         && reader.isNext('S')) {
-      // Nothing else belongs to its transaction, so that it may be run again.
+      // The statement is alone in its transaction, so it can be retried.
       client.suspendAfter(most, null);
       session.runAlone(prepared, portal.parameters, described, client);
     } else {
@@ -447,7 +447,7 @@ final class ExtendedQuery {
     return portal.cursor;
   }
 
-  /// Returns the rows of a portal for `FETCH` and `MOVE`; null if none of that name has any left.
+  /// Returns the rows of a portal for `FETCH` and `MOVE`; null if no such portal has rows left.
   private @Nullable Cursor rowsOf(String name) {
     Portal portal = portals.get(name);
     Prepared prepared = portal == null || portal.over ? null : portal.parsed.prepared();
@@ -484,12 +484,12 @@ final class ExtendedQuery {
     client.plain('3');
   }
 
-  /// The client has sent a Sync.
+  /// Handles a Sync.
   void synced() {
     runs.end();
   }
 
-  /// A transaction has ended: its portals have ended with it.
+  /// Closes the portals, which end with their transaction.
   void transactionEnded() {
     untold = null;
     fresh = null;
@@ -503,12 +503,12 @@ final class ExtendedQuery {
     text = "";
   }
 
-  /// Returns whether a portal has been suspended, which keeps the page that it is in.
+  /// Returns whether any portal is suspended, and so retains its current page.
   boolean hasCursors() {
     return session.state() != SqlSession.State.IDLE && portals.any(portal -> portal.cursor != null);
   }
 
-  /// A simple query takes the place of the unnamed statement and portal.
+  /// Drops the unnamed statement and portal, which a simple query replaces.
   void simpleQueryBegins() {
     runs.end();
     close(portals.remove(""));

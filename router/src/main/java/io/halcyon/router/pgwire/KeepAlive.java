@@ -9,15 +9,15 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 
-/// Has TCP find out that a client's machine is gone. The protocol has no heartbeat, so that its
-/// session would stay for ever, with its advisory locks and its place.
+/// Enables TCP keepalive to detect that a client's machine is gone. The protocol has no heartbeat,
+/// so the session would otherwise hold its advisory locks and its connection slot forever.
 final class KeepAlive {
   static final int PROBES = 3;
 
   private KeepAlive() {}
 
-  /// @param silence before the first probe; all of them take as long again. Where that cannot be
-  ///   said, the system's own times hold
+  /// @param silence the idle time before the first probe; all probes together take as long again.
+  ///     The system's defaults apply where these options are not supported.
   static void probe(Socket socket, Duration silence) throws IOException {
     socket.setKeepAlive(true);
     if (socket

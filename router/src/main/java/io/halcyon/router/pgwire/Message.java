@@ -6,8 +6,7 @@ import io.halcyon.sql.text.scalar.Encoding;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A message of a client, read from its start to its end. Every read is checked against the end.
-/// Not thread-safe.
+/// A client message, read sequentially. Every read is bounds-checked. Not thread-safe.
 final class Message {
   private final char type;
   private final ByteBuffer bytes;
@@ -25,7 +24,7 @@ final class Message {
     this.refusal = refusal;
   }
 
-  /// Returns a message whose body was passed over: to read of it fails.
+  /// Returns a message whose body was skipped. Any read from it throws `why`.
   static Message refused(char type, SqlError why) {
     return new Message(type, new byte[0], Encoding.UTF8, why);
   }
@@ -73,7 +72,7 @@ final class Message {
     return encoding.decode(bytes.array(), start, end - start);
   }
 
-  /// Reads a length and as many bytes; null if the length is -1.
+  /// Reads a length-prefixed value; null if the length is -1.
   byte @Nullable [] value() {
     int length = int32();
     if (length == -1) {
@@ -85,7 +84,7 @@ final class Message {
     return value;
   }
 
-  /// Reads what is left.
+  /// Reads the remaining bytes.
   byte[] rest() {
     need(0);
     byte[] rest = new byte[bytes.remaining()];

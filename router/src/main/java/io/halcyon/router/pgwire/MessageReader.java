@@ -12,15 +12,15 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads messages, whose lengths are checked, and room is waited for, before anything is made of
-/// them. Owned by the connection's thread.
+/// Reads client messages. It checks each message's length and reserves memory before it allocates
+/// the message. Owned by the connection's thread.
 final class MessageReader {
   private static final int LENGTH_BYTES = 4;
   private static final int HEADER_BYTES = 1 + LENGTH_BYTES;
   private static final int STARTUP_BYTES_MAX = 10_000;
   private static final int BUFFER_BYTES = 16 * 1024;
 
-  /// A batch that has arrived is looked at in parts of this size.
+  /// The maximum look-ahead into a batch that has already arrived.
   private static final int AHEAD_BYTES_MAX = 64 * 1024;
 
   private final Buffer buffered;
@@ -34,7 +34,7 @@ final class MessageReader {
       super(in, BUFFER_BYTES);
     }
 
-    /// Returns the message that begins so many bytes ahead; null unless all of it is here.
+    /// Returns the message that begins `ahead` bytes ahead; null unless it is completely buffered.
     @Nullable Message peek(int ahead, Encoding encoding) {
       int body = pos + ahead + HEADER_BYTES;
       if (body > count) {
@@ -49,7 +49,7 @@ final class MessageReader {
               encoding);
     }
 
-    /// Takes in what the socket has, as far as there is room. Never waits.
+    /// Buffers the bytes available on the socket, up to the look-ahead limit. Never blocks.
     void topUp() throws IOException {
       int unread = count - pos;
       int wanted = Math.min(in.available(), AHEAD_BYTES_MAX - unread);
@@ -68,7 +68,8 @@ final class MessageReader {
       return rest;
     }
 
-    /// Unlike `available`, asks the socket only if the buffer has nothing: that is a system call.
+    /// Unlike `available`, queries the socket only if the buffer is empty, which saves a system
+    /// call.
     boolean isEmpty() throws IOException {
       return pos >= count && available() == 0;
     }
@@ -86,23 +87,23 @@ final class MessageReader {
     encoding = ofClient;
   }
 
-  /// Reads a message without a type, as the first ones are.
+  /// Reads a startup message, which has no type byte.
   Message startup() throws IOException {
     return body((char) 0, STARTUP_BYTES_MAX);
   }
 
-  /// Returns whether nothing has come beyond what was read.
+  /// Returns whether no unread bytes have arrived.
   boolean isEmpty() throws IOException {
     return buffered.isEmpty();
   }
 
-  /// Reads a message of a client who has not proved who he is; null if he has closed his end.
+  /// Reads a message from a client that is not yet authenticated; null at the end of the stream.
   @Nullable Message startupAnswer() throws IOException {
     int type = in.read();
     return type < 0 ? null : body((char) type, STARTUP_BYTES_MAX);
   }
 
-  /// Reads a message; null if the client has closed its end.
+  /// Reads a message; null at the end of the stream.
   @Nullable Message next() throws IOException {
     int type = in.read();
     return type < 0 ? null : body((char) type, bytesMax);
@@ -124,7 +125,7 @@ final class MessageReader {
     return new Message(type, bytes, encoding);
   }
 
-  /// Returns whether the next message is here already, and of a type.
+  /// Returns whether the next message has begun to arrive and has this type.
   boolean isNext(char type) throws IOException {
     return !isEmpty() && peek() == type;
   }
@@ -137,13 +138,13 @@ final class MessageReader {
     return next;
   }
 
-  /// Takes the bytes that have been read from the socket and belong to no message yet.
+  /// Removes and returns the buffered bytes that have not been parsed as a message yet.
   byte[] drain() {
     return buffered.drain();
   }
 
-  /// Returns what gives the messages that are here already, one after the other and then null. They
-  /// are still to be read, and nothing may be meanwhile.
+  /// Returns a supplier that peeks at the buffered messages in order, and then returns null. The
+  /// messages stay unread, and nothing may be read while the supplier is in use.
   Supplier<@Nullable Message> ahead() throws IOException {
     buffered.topUp();
     int[] passed = {0};

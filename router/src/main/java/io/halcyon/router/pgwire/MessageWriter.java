@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// Writes messages, gathered until there is enough or somebody waits for them. Owned by the
-/// connection's thread.
+/// Writes messages to a buffer, which is flushed when it is large enough or the client waits for
+/// it. Owned by the connection's thread.
 final class MessageWriter {
   private static final int FLUSH_BYTES = 32 * 1024;
 
@@ -25,7 +25,7 @@ final class MessageWriter {
     this.out = out;
   }
 
-  /// Begins a message, in the place of one that has not been ended: making that has failed.
+  /// Begins a message. It overwrites an unfinished message, whose construction has failed.
   MessageWriter begin(char type) {
     if (unfinished) {
       length = start - 1;
@@ -63,7 +63,7 @@ final class MessageWriter {
     return bytes(encoding.encode(text)).int8(0);
   }
 
-  /// Writes the text of a report, which must get through in any encoding.
+  /// Writes the text of an error or notice, which must not fail in any client encoding.
   MessageWriter reportText(String text) {
     return bytes(encoding.encodeLeniently(text)).int8(0);
   }
@@ -92,12 +92,13 @@ final class MessageWriter {
     }
   }
 
-  /// Returns how many bytes have been written, between two messages.
+  /// Returns the number of bytes written so far. Valid only between messages.
   long position() {
     return flushed + length;
   }
 
-  /// Takes back the messages since a {@link #position}, unless some of them have been sent.
+  /// Retracts the messages written since a {@link #position}, unless some of them have been
+  /// flushed.
   void retractTo(long position) {
     if (position >= flushed) {
       length = (int) (position - flushed);
@@ -105,7 +106,7 @@ final class MessageWriter {
     }
   }
 
-  /// Sends a byte that is no message.
+  /// Sends a single byte without message framing.
   void plain(char c) {
     int8(c);
     flush();
@@ -122,7 +123,8 @@ final class MessageWriter {
     }
   }
 
-  /// Like {@link #flush}, at the end of an answer: what large rows have taken is not kept.
+  /// Like {@link #flush}, at the end of a response. Also shrinks a buffer that large rows have
+  /// grown.
   void finish() {
     flush();
     if (buffer.length > 2 * FLUSH_BYTES) {

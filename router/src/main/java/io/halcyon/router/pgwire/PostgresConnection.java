@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection, from its first byte to its last. Owned by its thread, except {@link #end} and
-/// what it does as a {@link OpenSession.Control}.
+/// Serves one connection from startup to close. Owned by its thread, except for {@link #end} and
+/// the methods of {@link OpenSession.Control}.
 final class PostgresConnection implements OpenSession.Control {
   private static final Logger log = LoggerFactory.getLogger(PostgresConnection.class);
   private static final int SSL_REQUEST = 80_877_103;
@@ -47,7 +47,8 @@ final class PostgresConnection implements OpenSession.Control {
   @GuardedBy("this")
   private boolean ending;
 
-  /// Whether it is between transactions, with all answered that the client has begun.
+  /// Whether the connection is between transactions and has responded to every request that the
+  /// client has started.
   @GuardedBy("this")
   private boolean resting = true;
 
@@ -83,7 +84,7 @@ final class PostgresConnection implements OpenSession.Control {
     stopReading();
   }
 
-  /// Wakes the thread that waits for the client, and leaves the way to the client open.
+  /// Wakes the thread that waits for client input, and leaves the output open.
   private void stopReading() {
     try {
       accepted.shutdownInput();
@@ -92,7 +93,7 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  /// Ends the connection as soon as it is between transactions. Any thread.
+  /// Closes the connection as soon as it is between transactions. Callable from any thread.
   synchronized void end() {
     ending = true;
     if (resting) {
@@ -100,15 +101,14 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  /// Takes note of whether it is between transactions; returns whether it has come to its end
-  /// before or by that.
+  /// Records whether the connection is between transactions, and returns whether it must close now.
   private synchronized boolean ends(boolean restsNow) {
     boolean over = terminated != null || (ending && (resting || restsNow));
     resting = restsNow;
     return over;
   }
 
-  /// Tells the client that there are too many.
+  /// Reports to the client that there are too many connections, and closes the socket.
   void refuse() {
     fatal(PostgresServer.tooMany());
     cutOff();
@@ -147,7 +147,7 @@ final class PostgresConnection implements OpenSession.Control {
     } catch (SqlError e) {
       fatal(e);
     } finally {
-      // Over TLS this says goodbye first.
+      // Over TLS, this first sends `close_notify`.
       close(socket);
     }
   }
@@ -168,7 +168,7 @@ final class PostgresConnection implements OpenSession.Control {
     throw new IllegalStateException("no session");
   }
 
-  /// Returns what the client asks for; null if it wants no session.
+  /// Returns the client's startup parameters; null if it does not request a session.
   private @Nullable StartupParameters startup() throws IOException {
     if (reader.peek() == TLS_HANDSHAKE && !secureDirectly()) {
       return null;
@@ -198,7 +198,7 @@ final class PostgresConnection implements OpenSession.Control {
       return;
     }
     if (!reader.isEmpty()) {
-      // It would count as said by whom the handshake is about to name.
+      // Such plaintext would be attributed to the client that the handshake authenticates.
       throw new SqlError(
           SqlState.PROTOCOL_VIOLATION, "received unencrypted data after SSL request");
     }
@@ -206,9 +206,9 @@ final class PostgresConnection implements OpenSession.Control {
     handshake(tls.over(accepted));
   }
 
-  /// Answers a handshake that no SSLRequest has come before (`sslnegotiation=direct`).
+  /// Performs a TLS handshake that was not preceded by an SSLRequest (`sslnegotiation=direct`).
   ///
-  /// @return false if there is no TLS here; the client would understand no message
+  /// @return false if TLS is not configured; the client could not parse an error message
   private boolean secureDirectly() throws IOException {
     Tls tls = server.services().tls();
     if (tls == null) {
@@ -220,7 +220,7 @@ final class PostgresConnection implements OpenSession.Control {
     secured.setSSLParameters(parameters);
     handshake(secured);
     if (!ALPN_NAME.equals(secured.getApplicationProtocol())) {
-      // Else a client of another protocol, such as a browser, could be led here.
+      // Otherwise a client of another protocol, such as a browser, could be redirected here.
       throw new SqlError(
           SqlState.PROTOCOL_VIOLATION,
           "a direct TLS connection must ask for the ALPN protocol \"postgresql\"");
@@ -282,16 +282,16 @@ final class PostgresConnection implements OpenSession.Control {
     client.ready('I');
   }
 
-  /// What becomes of a conversation after a message.
+  /// The state of the message loop after a message.
   private enum Turn {
     GOES_ON,
-    /// By the client.
+    /// Closed by the client.
     LEFT,
-    /// From outside; the client is yet to be told.
+    /// Terminated by the server; the client has not been notified yet.
     ENDED
   }
 
-  /// The messages after the greeting.
+  /// The message loop that follows the startup phase.
   private final class Conversation {
     private final SqlSession session;
     private final WireClient client;
@@ -310,20 +310,21 @@ final class PostgresConnection implements OpenSession.Control {
     void run() throws IOException {
       Turn turn;
       do {
-        // No variable holds a message while the next is waited for: it may have megabytes.
+        // No variable holds a message while the next is awaited, because it may be megabytes long.
         turn = answer(next());
       } while (turn == Turn.GOES_ON);
       if (turn == Turn.LEFT) {
         return;
       }
-      // No notification is to be written beside this.
+      // No notification may be written concurrently with this error.
       deliveries.clientSpeaks();
       client.error("FATAL", whyEnded(), "");
       client.flush();
     }
 
     private Turn answer(@Nullable Message message) throws IOException {
-      // In this order: who terminates the session later finds something to cancel.
+      // The order matters: a thread that terminates the session after the check must find a request
+      // to cancel.
       session.asked();
       if (ends(false)) {
         return Turn.ENDED;
@@ -347,7 +348,7 @@ final class PostgresConnection implements OpenSession.Control {
           SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
     }
 
-    /// Returns what the client says next; null if it says nothing any more.
+    /// Returns the client's next message; null at the end of the stream.
     private @Nullable Message next() throws IOException {
       AtomicBoolean late = new AtomicBoolean();
       Message message;
@@ -372,7 +373,7 @@ final class PostgresConnection implements OpenSession.Control {
       return message;
     }
 
-    /// Returns whether the connection goes on.
+    /// Handles a message, and returns whether the connection stays open.
     private boolean handle(Message message) throws IOException {
       if (client.skipsToSync() && message.type() != 'S') {
         return true;
@@ -395,7 +396,7 @@ final class PostgresConnection implements OpenSession.Control {
               throw SqlError.unsupported("calling a function by the fast path")
                   .withHint("There are no large objects; use bytea.");
           case 'd', 'c', 'f' -> {
-            // What is left of a copy that has failed.
+            // Leftover messages of a failed COPY.
           }
           default -> {
             client.error(
@@ -410,7 +411,7 @@ final class PostgresConnection implements OpenSession.Control {
         }
       } catch (SqlError e) {
         if (terminated != null && e.sqlState().equals(SqlState.QUERY_CANCELED)) {
-          // The client's last news is why its session ends.
+          // The last error that the client gets must be the reason for the termination.
           return true;
         }
         failed(message, e, sql);
@@ -430,7 +431,7 @@ final class PostgresConnection implements OpenSession.Control {
       return true;
     }
 
-    /// Returns whether the client is told, after a message, that it may say something new.
+    /// Returns whether a message is answered with ReadyForQuery.
     private static boolean isLast(Message message) {
       return message.type() == 'Q' || message.type() == 'S' || message.type() == 'F';
     }
@@ -444,7 +445,7 @@ final class PostgresConnection implements OpenSession.Control {
         client.skipToSync(false);
       } else {
         client.skipToSync(true);
-        // The Flush that a client may have sent in order to hear of it is skipped, too.
+        // Flush now, because a Flush that the client sent to receive the error is skipped too.
         client.flush();
       }
     }

@@ -24,13 +24,14 @@ public final class PostgresServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PostgresServer.class);
   private static final int BACKLOG = 256;
 
-  /// Connections beyond the sessions' bound: cancel requests must get through when it is reached.
+  /// Extra connections beyond the session limit, so that cancel requests get through when the limit
+  /// is reached.
   private static final int SPARE = 128;
 
-  /// What connections are served with.
+  /// The services that connections use.
   ///
-  /// @param tls null: connections are in the clear; else others are refused
-  /// @param errors takes the SQLSTATE of each error that is sent to a client
+  /// @param tls null for plaintext connections; otherwise plaintext connections are refused
+  /// @param errors receives the SQLSTATE of each error that is sent to a client
   public record Services(SqlServices sql, @Nullable Tls tls, Consumer<String> errors) {}
 
   private final PostgresConfig config;
@@ -90,13 +91,13 @@ public final class PostgresServer implements AutoCloseable {
     return services;
   }
 
-  /// A session's place among those that there may be.
+  /// One session's slot in the connection limit.
   interface Place extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// @throws SqlError 53300 if none is left
+  /// @throws SqlError 53300 if no slot is free
   Place admit() {
     if (!places.tryAcquire()) {
       throw tooMany();
@@ -133,7 +134,7 @@ public final class PostgresServer implements AutoCloseable {
     }
     connections.put(processId, connection);
     if (closed) {
-      // It was accepted in the last moment, and may have been missed.
+      // The connection was accepted during `close`, which may have missed it.
       connection.end();
     }
     Thread.ofVirtual()
@@ -147,8 +148,8 @@ public final class PostgresServer implements AutoCloseable {
         });
   }
 
-  /// Ends all connections: idle ones at once, others when their transaction has ended, but after a
-  /// grace whatever they do.
+  /// Closes all connections: idle ones at once, others when their transaction ends, and any that
+  /// remain after the grace period.
   public void close(Duration grace) {
     closed = true;
     try {

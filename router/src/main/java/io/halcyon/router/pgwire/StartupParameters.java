@@ -11,16 +11,17 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
-/// What a client asks for in its first message.
+/// The parameters of a client's startup message.
 record StartupParameters(Map<String, String> asked) {
   private static final int VERSION_3 = 3;
   private static final Set<String> NOT_SETTINGS =
       Set.of("user", "database", "options", "replication");
   private static final Pattern NO = Pattern.compile("(?i)0|off?|no?|f|fa|fal|fals|false");
 
-  /// Reads the rest of the message, and tells the client what of its protocol is not spoken here.
+  /// Reads the rest of the message, and reports unsupported protocol versions and options to the
+  /// client.
   ///
-  /// @throws SqlError if no session can come of it
+  /// @throws SqlError if no session can be started with these parameters
   static StartupParameters read(Message message, int version, MessageWriter writer) {
     if (version >>> 16 != VERSION_3) {
       throw new SqlError(
@@ -63,10 +64,10 @@ record StartupParameters(Map<String, String> asked) {
     return asked.getOrDefault("database", user());
   }
 
-  /// Returns the settings that the session is to begin with. As in PostgreSQL, those in `options`
-  /// are applied first, so that a named parameter takes precedence.
+  /// Returns the session's initial settings. As in PostgreSQL, those in `options` are applied
+  /// first, so that a named parameter takes precedence.
   ///
-  /// @throws SqlError if it is to be one for replication
+  /// @throws SqlError if a replication connection is requested
   Map<String, String> settings() {
     if (!NO.matcher(asked.getOrDefault("replication", "off")).matches()) {
       throw SqlError.unsupported("the replication protocol");
@@ -84,7 +85,7 @@ record StartupParameters(Map<String, String> asked) {
     return wanted;
   }
 
-  /// Takes `-c name=value` and `--name=value` apart.
+  /// Parses `-c name=value` and `--name=value`.
   private static void options(String text, BiConsumer<String, String> set) {
     String[] words = text.strip().split("(?<!\\\\)\\s+");
     for (int i = 0; i < words.length; i++) {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a session returns, as messages to the client. Owned by the connection's thread.
+/// Encodes a session's output as PostgreSQL protocol messages. Owned by the connection's thread.
 final class WireClient implements Client {
   private final MessageReader reader;
   private final MessageWriter writer;
@@ -46,14 +46,14 @@ final class WireClient implements Client {
     this.context = context;
   }
 
-  /// Goes by `client_encoding` as it is now, in both directions.
+  /// Applies the current `client_encoding` in both directions.
   void followEncoding() {
     Encoding now = encoding.get();
     reader.encoding(now);
     writer.encoding(now);
   }
 
-  /// Sets in which formats rows are sent, and whether they are described before.
+  /// Sets the formats of result rows, and whether a RowDescription precedes them.
   ///
   /// @param columnFormats none for text, one for all columns, or one for each: 0 text, 1 binary
   void use(int[] columnFormats, boolean describesRows) {
@@ -63,10 +63,10 @@ final class WireClient implements Client {
     rowsLeft = Long.MAX_VALUE;
   }
 
-  /// Has no more than so many rows of the next statement sent.
+  /// Limits how many rows of the next statement are sent.
   ///
   /// @param rows 0 or less for all
-  /// @param rest takes the others; null if nobody can ask the portal for them
+  /// @param rest receives the remaining rows; null if the client cannot fetch them from the portal
   void suspendAfter(int rows, @Nullable UnsentRows rest) {
     unsent = rest;
     rowsLeft = rows > 0 ? rows : Long.MAX_VALUE;
@@ -159,7 +159,7 @@ final class WireClient implements Client {
 
   /// Sends an error.
   ///
-  /// @param sql the text that its position is in
+  /// @param sql the text that the error's position refers to
   void error(String severity, SqlError error, String sql) {
     errors.accept(error.sqlState());
     report('E', severity, error, sql);
@@ -188,8 +188,9 @@ final class WireClient implements Client {
     writer.int8(0).end();
   }
 
-  /// Drivers know by the name of PostgreSQL's routine that they are to prepare a statement anew.
-  /// Without it, one that returns `*` would fail for good once its table has got a column.
+  /// Drivers use the name of PostgreSQL's routine to decide whether to prepare a statement again.
+  /// Without it, a statement that returns `*` would fail permanently once a column is added to its
+  /// table.
   private static @Nullable String routine(SqlError error) {
     if (error.sqlState().equals(SqlState.INVALID_SQL_STATEMENT_NAME)) {
       return "FetchPreparedStatement";
@@ -242,7 +243,7 @@ final class WireClient implements Client {
             throw new SqlError(
                 SqlState.QUERY_CANCELED, "COPY from stdin failed: " + message.text());
         case 'H', 'S' -> {
-          // Allowed, and without meaning here.
+          // Flush and Sync are allowed during COPY, and ignored.
         }
         default ->
             throw new SqlError(
@@ -272,7 +273,7 @@ final class WireClient implements Client {
 
   @Override
   public void copyData(List<byte[]> rows) {
-    // Clients take a message for a row.
+    // Clients expect one row per message.
     rows.forEach(row -> writer.begin('d').bytes(row).end());
   }
 
@@ -281,7 +282,7 @@ final class WireClient implements Client {
     writer.begin('c').end();
   }
 
-  /// Sends what the session listens to.
+  /// Sends a NotificationResponse.
   void notification(Notification notification) {
     writer
         .begin('A')
@@ -291,7 +292,7 @@ final class WireClient implements Client {
         .end();
   }
 
-  /// Sends the types of parameters.
+  /// Sends a ParameterDescription.
   void parameters(List<Integer> oids) {
     writer.begin('t').int16(oids.size());
     oids.forEach(writer::int32);
@@ -313,7 +314,7 @@ final class WireClient implements Client {
     writer.begin(type).end();
   }
 
-  /// Ends an answer.
+  /// Sends ReadyForQuery and flushes.
   void ready(char state) {
     writer.begin('Z').int8(state).end();
     writer.finish();

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this router within reach of the others' questions: attends one active node, and turns to
-/// the next when the call ends or the node is active no more
+/// Keeps this router reachable for requests from peer routers. It holds a relay stream to one
+/// active node, and switches to the next node when the stream ends or the node is no longer active
 /// (docs/internals/read-write-path.md#router-fan-out).
 ///
-/// Owned by its event loop; {@link #start} and {@link #close} may come from any thread.
+/// Owned by its event loop; any thread may call {@link #start} and {@link #close}.
 final class Attendance implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Attendance.class);
 
-  /// Questions that are being answered, at most.
+  /// The maximum number of peer requests that are served concurrently.
   private static final int ANSWERING_MAX = 64;
 
   private final RouterName name;
@@ -46,7 +46,7 @@ final class Attendance implements AutoCloseable {
   private int failures;
   private boolean closed;
 
-  /// @param answers may block
+  /// @param answers serves a peer's request; may block
   Attendance(
       RouterName name,
       Function<RouterQuestion, RouterAnswer> answers,
@@ -81,7 +81,7 @@ final class Attendance implements AutoCloseable {
   }
 
   private void attend() {
-    // A router that cannot serve the cluster version attends too, so that operators can find it.
+    // A router that cannot serve the cluster version connects too, so that operators can find it.
     List<String> active = view.hasRefused() ? contacts : view.current().activeAddresses();
     if (current != null && (closed || !active.contains(current.address))) {
       current.call.cancel("the router attends this node no more", null);

@@ -20,8 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves calls that block, each on a virtual thread, once the caller's privileges allow them.
-/// Thread-safe.
+/// Authorizes blocking calls and serves each on a virtual thread. Thread-safe.
 final class BlockingCalls {
   private static final Logger log = LoggerFactory.getLogger(BlockingCalls.class);
   private static final int REQUEST_BYTES = 64;
@@ -36,7 +35,7 @@ final class BlockingCalls {
 
   /// Serves a call with one response.
   ///
-  /// @param uses may throw for a wrong request
+  /// @param uses supplies the key accesses to authorize; may throw for an invalid request
   <Q extends MessageLite, R> void unary(
       Q request,
       Supplier<List<KeyUse>> uses,
@@ -50,8 +49,8 @@ final class BlockingCalls {
         observer);
   }
 
-  /// Serves a call that sends its responses itself, and may wait for long: the bounds on
-  /// transactions and on watches limit how many there are.
+  /// Serves a call that sends its own responses and may wait for a long time. The limits on
+  /// transactions and watches bound the number of such calls.
   void run(Supplier<List<KeyUse>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
     if (observer instanceof ServerCallStreamObserver<?> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Feeds the view from one node's `WatchCluster` stream; when that ends, stays silent at first, or
-/// is suspected to be behind, turns to the next of all known nodes and contacts.
+/// Updates the cluster view from one node's `WatchCluster` stream. If the stream ends, sends no
+/// initial state, or is suspected to lag, it switches to the next known node or contact.
 ///
-/// Owned by its event loop; {@link #start}, {@link #close} and the view's refresh may come from any
-/// thread.
+/// Owned by its event loop; any thread may call {@link #start}, {@link #close} and the view's
+/// refresh.
 final class ClusterFeed implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterFeed.class);
   private static final Duration FIRST_STATE_MAX = Duration.ofSeconds(3);
@@ -48,7 +48,7 @@ final class ClusterFeed implements AutoCloseable {
   private long openedNanos;
   private boolean closed;
 
-  /// @param contacts addresses to begin with, not empty
+  /// @param contacts the seed addresses; must not be empty
   ClusterFeed(
       List<String> contacts,
       NodeChannels channels,
@@ -88,7 +88,7 @@ final class ClusterFeed implements AutoCloseable {
     }
   }
 
-  // Contacts first: they are what the operator vouches for.
+  // Lists the contacts first, because the operator configured them.
   private List<String> candidates() {
     Set<String> addresses = new LinkedHashSet<>(contacts);
     view.current().addresses().values().stream()
@@ -166,7 +166,7 @@ final class ClusterFeed implements AutoCloseable {
 
     @Override
     public void onMessage(ClusterState message) {
-      // An exception cancels the call, and the next one begins with a whole state.
+      // An exception cancels the call, and the next call begins with a full state.
       ClusterState state = ClusterDeltas.decode(received, message);
       received = state;
       loop.execute(() -> {

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The router's side channels to the cluster: keeps the view fed, and gives watches, administration
-/// and questions to other routers their way to the nodes. Thread-safe.
+/// The router's control channels to the nodes. They update the cluster view and carry watches,
+/// administrative calls and requests to peer routers. Thread-safe.
 public final class ClusterLink implements AutoCloseable {
   private final List<String> contacts;
   private final NodeChannels channels;
@@ -50,7 +50,7 @@ public final class ClusterLink implements AutoCloseable {
     this.feed = new ClusterFeed(contacts, channels, view, loop, backoff, clock);
   }
 
-  /// Begins to feed the view.
+  /// Opens the link and starts updating the view.
   public static ClusterLink start(
       List<String> contacts,
       ClusterView view,
@@ -69,12 +69,12 @@ public final class ClusterLink implements AutoCloseable {
     channels.retain(wanted);
   }
 
-  /// Returns a watch of the router's clock that asks the nodes over these channels.
+  /// Returns a monitor of the router's clock that polls the nodes over these channels.
   public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
     return new ClockWatch(clock, host, channels::to, loop);
   }
 
-  /// Returns what fetches the metric history of the node at an address.
+  /// Returns a function that fetches the metric history of the node at an address.
   public Function<String, MetricHistory> metricHistories() {
     return new GrpcMetricHistories(channels);
   }
@@ -89,7 +89,7 @@ public final class ClusterLink implements AutoCloseable {
 
   /// Returns the routers of the cluster. Blocks for a few seconds at most.
   ///
-  /// @param own is listed even if this router attends no node at the moment
+  /// @param own this router, which is listed even if it currently has no relay stream to a node
   public RouterList routers(RouterStatus own) {
     RouterList found = RouterDiscovery.discover(view.current().state(), channels::to);
     return found.getRoutersList().stream().anyMatch(router -> router.getId() == own.getId())
@@ -97,14 +97,14 @@ public final class ClusterLink implements AutoCloseable {
         : found.toBuilder().addRouters(own).build();
   }
 
-  /// Returns the way to the other routers.
+  /// Returns a client for the peer routers.
   ///
-  /// @param own tells this one's name
+  /// @param own supplies this router's name
   public Siblings siblings(Supplier<RouterName> own) {
     return new GrpcSiblings(channels, view, own);
   }
 
-  /// Begins to answer the other routers' questions. To be called once.
+  /// Starts serving requests from peer routers. Must be called only once.
   public void attend(RouterName own, OwnAnswers answers) {
     Attendance begun = new Attendance(own, answers, contacts, channels, view, loop, backoff);
     attendance = begun;

@@ -32,8 +32,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Asks who calls, and lets in who may. Looking up a role may block, so that a call waits for it on
-/// a thread of its own, and begins on its event loop afterwards. Thread-safe.
+/// Authenticates and authorizes gRPC calls. Looking up a role may block, so the check runs on its
+/// own thread, and the call then starts on its event loop. Thread-safe.
 final class Doorkeeper implements ServerInterceptor {
   private static final Context.Key<Caller> CALLER =
       Context.keyWithDefault("caller", Caller.ANYBODY);
@@ -50,7 +50,7 @@ final class Doorkeeper implements ServerInterceptor {
     this.loops = loops;
   }
 
-  /// Returns who has made the call that is being served.
+  /// Returns the caller of the current call.
   static Caller caller() {
     return CALLER.get();
   }
@@ -127,7 +127,7 @@ final class Doorkeeper implements ServerInterceptor {
     }
   }
 
-  /// Keeps what happens to a call until it begins. Owned by the call's event loop.
+  /// Buffers a call's events until it is authorized. Owned by the call's event loop.
   private static final class Waiting<Q> extends ServerCall.Listener<Q> {
     private final List<Consumer<ServerCall.Listener<Q>>> early = new ArrayList<>();
     private ServerCall.@Nullable Listener<Q> begun;

@@ -19,8 +19,8 @@ import io.halcyon.rpc.room.Share;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/// The public service of change feeds. Runs on event loops and never blocks; what blocks are the
-/// feeds' own threads.
+/// The public change feed service. Runs on event loops and never blocks; each feed blocks on its
+/// own thread.
 final class FeedsService extends FeedsGrpc.FeedsImplBase {
   private static final Failure LEFT = new Failure.Unavailable("the client has left");
 

@@ -13,7 +13,7 @@ import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.Failures;
 import org.jspecify.annotations.Nullable;
 
-/// Opens `WatchShard` calls; the receiver's requests are gRPC's flow control. Thread-safe.
+/// Opens `WatchShard` calls. The receiver's `request` calls drive gRPC's flow control. Thread-safe.
 final class GrpcShardStreams implements ShardStreams {
   private final NodeChannels channels;
 

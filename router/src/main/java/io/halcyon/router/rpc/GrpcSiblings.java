@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Asks the other routers by way of all active nodes, of which each router attends one.
+/// Sends a request to the peer routers through all active nodes. Each router holds a relay stream
+/// to one of those nodes.
 record GrpcSiblings(NodeChannels channels, ClusterView view, Supplier<RouterName> asker)
     implements Siblings {
   private static final Duration NODE_MAX = Duration.ofSeconds(3);
@@ -53,17 +54,19 @@ record GrpcSiblings(NodeChannels channels, ClusterView view, Supplier<RouterName
     }
     Answers answers = gathering.result.join();
     if (!answers.silent().isEmpty()) {
-      // It may be the very node that would have told that it is down.
+      // The unresponsive node may be the one that supplies the view, which would then never show it
+      // as down.
       view.refresh();
     }
     return answers;
   }
 
-  /// The answers to one question. Guarded by its own lock.
+  /// Collects the responses to one request. Guarded by its own lock.
   private static final class Gathering {
     private final CompletableFuture<Answers> result = new CompletableFuture<>();
     private final Predicate<RouterAnswer> enough;
-    // By the router's id: one that is turning to another node may be asked by both.
+    // Keyed by router id, because a router that is switching nodes may receive the request from
+    // both.
     private final Map<Long, RouterAnswer> answers = new HashMap<>();
     private final Map<Long, String> silentRouters = new HashMap<>();
     private final List<String> silentNodes = new ArrayList<>();
@@ -98,7 +101,7 @@ record GrpcSiblings(NodeChannels channels, ClusterView view, Supplier<RouterName
       try {
         answer = RouterAnswer.parseFrom(relayed.getAnswer());
       } catch (InvalidProtocolBufferException e) {
-        // Ends the call, so that its node counts as silent.
+        // Ends the call, so that its node counts as unresponsive.
         throw new HalcyonException(new Failure.Internal("a router's answer is malformed"), e);
       }
       answers.put(router.getId(), answer);
@@ -108,7 +111,7 @@ record GrpcSiblings(NodeChannels channels, ClusterView view, Supplier<RouterName
     }
 
     private synchronized void ended(String node, Status status) {
-      // No router attends a node of an earlier release.
+      // A node of an older release relays to no router.
       if (!status.isOk() && status.getCode() != Status.Code.UNIMPLEMENTED) {
         silentNodes.add("node " + node);
       }

@@ -51,7 +51,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
         HistoryProtection.newBuilder()
             .setName(request.getName())
             .setTimestamp(request.getTimestamp());
-    // The protection that was set last is the last of the list.
+    // The most recently set protection is the last in the list.
     change(
         HistoryChange.newBuilder().setProtect(protection),
         observer,

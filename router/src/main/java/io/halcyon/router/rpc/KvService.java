@@ -47,8 +47,8 @@ import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.Failures;
 import java.util.function.Supplier;
 
-/// The public key-value service but for its batching stream: turns each unary call into the
-/// operation that the stream would carry. Runs on event loops; never blocks.
+/// The public key-value service, except for its batching stream. It converts each unary call into
+/// the operation that the stream would carry. Runs on event loops; never blocks.
 final class KvService extends KvGrpc.KvImplBase {
   private final UnaryCalls calls;
   private final Watches watches;
@@ -141,7 +141,7 @@ final class KvService extends KvGrpc.KvImplBase {
         .build();
   }
 
-  // All zero when the client sent none: the front assigns one.
+  // All zero if the client sent no id; the request handler then assigns one.
   private static RequestId id(io.halcyon.proto.v1.RequestId id) {
     return new RequestId(id.getSession(), id.getSequence(), id.getCreatedMillis());
   }

@@ -8,8 +8,9 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/// The channels for what does not go through the batching streams: the cluster's state, watches,
-/// administration. One for each address in use; bounded by the nodes that exist. Thread-safe.
+/// The gRPC channels for traffic outside the batching streams: cluster state, watches and
+/// administration. There is one per address in use, so the number of nodes bounds them.
+/// Thread-safe.
 final class NodeChannels implements AutoCloseable {
   private final EventLoops loops;
   private final ConcurrentMap<String, ManagedChannel> byAddress = new ConcurrentHashMap<>();

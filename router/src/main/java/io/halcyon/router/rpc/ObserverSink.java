@@ -12,8 +12,8 @@ import io.halcyon.sql.privilege.KeyUse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a watch's messages to the client's call, with the user's keys, as long as he may read
-/// them.
+/// Writes a watch's messages to the client's call, with user keys, as long as the client may read
+/// those keys.
 record ObserverSink(ServerCallStreamObserver<WatchResponse> call, KeyGuard guard, Watched watched)
     implements WatchSink {
   @Override

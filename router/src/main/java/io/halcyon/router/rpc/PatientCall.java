@@ -10,9 +10,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A call as the way back to its client: whoever sends waits while the transport is full.
+/// A server call's response stream with backpressure: the sender blocks while the transport is
+/// full.
 ///
-/// One thread sends; {@link #wake} and {@link #gone} are for any.
+/// One thread sends; any thread may call {@link #wake} and {@link #gone}.
 final class PatientCall<A> {
   private final ServerCallStreamObserver<A> call;
   private final ReentrantLock lock = new ReentrantLock();
@@ -42,9 +43,9 @@ final class PatientCall<A> {
     }
   }
 
-  /// @param share what the sender holds meanwhile, if anything: it is given up if the client stalls
-  ///   while others lack that
-  /// @throws ClientGone if there is nobody to send to any more
+  /// @param share the memory that the sender holds meanwhile, if any; the call is abandoned if the
+  ///     client stalls while other requests need that memory
+  /// @throws ClientGone if the call has been cancelled or abandoned
   void send(A response, @Nullable Share share) {
     lock.lock();
     try {

@@ -12,7 +12,8 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 import java.util.Locale;
 
-/// Serves a client's batching stream: each operation goes to the front on the stream's event loop.
+/// Serves a client's batching stream: it submits each operation to the {@link KvFront} on the
+/// stream's event loop.
 final class PipelineHandler implements FrameHandler {
   private final KvFront front;
   private final KeyGuard guard;

@@ -35,13 +35,14 @@ import java.time.Duration;
 
 /// The router's gRPC server: Kv on the event loops, Admin on virtual threads, health, reflection.
 public final class RouterServer implements AutoCloseable {
-  /// Longer than a round trip to the nodes of a data centre, and short beside a write.
+  /// The maximum delay for batching responses: longer than a round trip within a data centre, and
+  /// short compared with a write.
   private static final Duration CONVOY_MAX = Duration.ofMillis(1);
 
-  /// What is served.
+  /// The components behind the gRPC services.
   ///
-  /// @param room for large messages on their way to clients
-  /// @param incoming for those that have arrived in part
+  /// @param room the memory pool for large outgoing messages
+  /// @param incoming the memory pool for partly received messages
   public record Services(
       KvFront front,
       Transactions transactions,
@@ -73,7 +74,8 @@ public final class RouterServer implements AutoCloseable {
     this.server = server;
   }
 
-  /// Binds and starts; the health service says "not serving" until {@link #serving}.
+  /// Binds the port and starts. The health service reports "not serving" until {@link #serving} is
+  /// called.
   ///
   /// @throws IOException if the address cannot be bound
   public static RouterServer start(
@@ -136,12 +138,13 @@ public final class RouterServer implements AutoCloseable {
     return server.port();
   }
 
-  /// Sets what the health service answers.
+  /// Sets the status that the health service reports.
   public void serving(boolean serving) {
     server.serving(serving);
   }
 
-  /// Stops accepting, lets what is under way end within the grace, then cuts off. Blocks.
+  /// Stops accepting calls, lets in-flight calls finish within the grace period, then cancels the
+  /// rest. Blocks.
   @Override
   public void close() {
     server.close();

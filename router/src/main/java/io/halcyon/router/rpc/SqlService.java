@@ -13,8 +13,8 @@ import io.halcyon.router.sql.SqlConversation;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.rpc.Failures;
 
-/// The public service of SQL. Its methods run on event loops and never block; what blocks are the
-/// sessions' own threads.
+/// The public SQL service. Its methods run on event loops and never block; each session blocks on
+/// its own thread.
 final class SqlService extends SqlGrpc.SqlImplBase {
   private final SqlSessions sessions;
 
@@ -48,7 +48,7 @@ final class SqlService extends SqlGrpc.SqlImplBase {
     return new Ear(opened[0]);
   }
 
-  /// Takes what a client says in its session; without one, the call is refused already.
+  /// Passes a client's requests to its session. The session is null if the call has been rejected.
   private record Ear(@org.jspecify.annotations.Nullable SqlConversation session)
       implements StreamObserver<SqlRequest> {
     @Override

@@ -21,7 +21,8 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 import java.util.Set;
 
-/// Gives each unary call for data a span, and tells services the `traceparent` of their streams.
+/// Starts a span for each unary data call, and passes the `traceparent` of streaming calls to their
+/// services.
 record TracedCalls(Tracing tracing) implements ServerInterceptor {
   private static final Context.Key<TraceSpan> SPAN = Context.keyWithDefault("span", TraceSpan.NONE);
   private static final Context.Key<String> PARENT = Context.keyWithDefault("traceparent", "");

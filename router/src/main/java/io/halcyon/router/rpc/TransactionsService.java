@@ -68,7 +68,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
       blocking.unary(request, () -> KeyOperations.uses(request), operations::execute, observer);
       return;
     }
-    // Set before anything is answered; callbacks of one call come one after another.
+    // Assigned before the cancel handler can run, because the callbacks of one call are serialized.
     OneShots.Running[] running = {() -> {}};
     TraceSpan span = TracedCalls.span();
     if (observer instanceof ServerCallStreamObserver<OneShotResponse> call) {
@@ -122,7 +122,8 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     apart(observer, millis -> everywhere.abort(request, millis));
   }
 
-  /// Answers on a thread of its own, with what is made of the time that the client has left.
+  /// Computes the response on a new virtual thread. `answer` receives the milliseconds until the
+  /// client's deadline.
   private static <R> void apart(StreamObserver<R> observer, LongFunction<R> answer) {
     long millis = UnaryCalls.deadlineMillis();
     TransactionDesk.Reply<R> reply = reply(observer);
@@ -171,12 +172,12 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
     call.disableAutoRequest();
     call.setOnCancelHandler(session::broken);
-    // Each answer lets one more come, so that no more are ever here.
+    // Each response allows one more request, so this bounds the number of buffered requests.
     call.request(transactions.pipelinedMax());
     return new Ear(session);
   }
 
-  /// Takes what a client says in its session.
+  /// Passes a client's requests to its session.
   private record Ear(TransactionSession session) implements StreamObserver<TxnRequest> {
     @Override
     public void onNext(TxnRequest request) {
@@ -194,7 +195,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
   }
 
-  /// For a call that is refused already.
+  /// Ignores the requests of a call that has been rejected.
   private record Deaf() implements StreamObserver<TxnRequest> {
     @Override
     public void onNext(TxnRequest request) {}

@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Runs unary calls as operations through the front, and answers their observers. Thread-safe.
+/// Runs unary calls as operations through the {@link KvFront}, and sends the responses to their
+/// observers. Thread-safe.
 final class UnaryCalls {
   private final KvFront front;
   private final Access access;
@@ -32,14 +33,14 @@ final class UnaryCalls {
     this.access = access;
   }
 
-  /// Turns an answer's body into the response.
+  /// Decodes a response body.
   interface Decoder<R> {
     R decode(byte[] body) throws InvalidProtocolBufferException;
   }
 
   /// Runs one operation.
   ///
-  /// @param body made in here, so that a wrong request ends as a failure of the call
+  /// @param body evaluated inside this method, so that an invalid request fails the call
   <R> void run(OpKind kind, Supplier<byte[]> body, Decoder<R> decoder, StreamObserver<R> observer) {
     if (observer instanceof ServerCallStreamObserver<R> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.
@@ -59,7 +60,7 @@ final class UnaryCalls {
     }
   }
 
-  /// Runs a call.
+  /// Runs an operation that is encoded as a protobuf `Call`.
   <R extends MessageLite> void call(
       OpKind kind,
       Supplier<Call> call,

@@ -1,5 +1,5 @@
-/// Everything of the router that touches gRPC: the public services, the streams to nodes, and the
-/// feed of the cluster's state. Translates and delegates; decides nothing.
+/// All of the router's gRPC code: the public services, the streams to nodes, and the subscription
+/// to the cluster state. It only translates and delegates.
 @NullMarked
 package io.halcyon.router.rpc;
 

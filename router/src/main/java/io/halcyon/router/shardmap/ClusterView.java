@@ -34,7 +34,7 @@ public final class ClusterView {
     return current.hasRing();
   }
 
-  /// Returns why it cannot.
+  /// Returns why the router cannot route; empty if it can.
   public Optional<String> problem() {
     return ready() ? Optional.empty() : Optional.of(problem);
   }
@@ -55,7 +55,7 @@ public final class ClusterView {
       if (refusal.isPresent()) {
         log.atError().log(refusal.get());
         problem = refusal.get();
-        // What it would write next might be in a form that is no longer read.
+        // Stop routing: this router might write a format that the cluster no longer reads.
         current = ShardMap.EMPTY;
         refusedVersion = state.getVersion();
         refusalListeners.forEach(Runnable::run);
@@ -84,7 +84,7 @@ public final class ClusterView {
     return true;
   }
 
-  /// Registers for every later replacement; called on the thread that delivered the state.
+  /// Registers a listener for later state changes. It runs on the thread that delivered the state.
   public void onChange(Consumer<ShardMap> listener) {
     listeners.add(listener);
   }
@@ -94,24 +94,25 @@ public final class ClusterView {
     return refusedVersion != 0;
   }
 
-  /// Registers for every later state that is refused for its cluster version. The listener runs
+  /// Registers a listener for later states that are refused for their cluster version. It runs
   /// under this object's lock and must not block.
   public void onRefusal(Runnable listener) {
     refusalListeners.add(listener);
   }
 
-  /// Sets how a fresher state can be asked for; {@link #refresh} calls it.
+  /// Sets the action that {@link #refresh} runs to request a fresher state.
   public void refreshWith(Runnable action) {
     refresher = action;
   }
 
-  /// Says that a node knew a newer ring than this view: the feed may be stuck. Cheap; the feed
-  /// limits how often it acts.
+  /// Signals that this view may be stale, for example because a node knows a newer ring. Cheap; the
+  /// subscription limits how often it reconnects.
   public void refresh() {
     refresher.run();
   }
 
-  // A contact that was reinstalled into another cluster must not take this router with it.
+  // Returns whether a state is from another cluster. A contact that was reinstalled into another
+  // cluster must not make this router join it.
   private static boolean foreign(ClusterState state, ShardMap before) {
     String ours = before.state().getClusterId();
     if (ours.isEmpty() || ours.equals(state.getClusterId())) {

@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One version of the cluster's state, prepared for routing: token → shard → replicas → addresses.
+/// One version of the cluster's state, indexed for routing: token → shard → replicas → addresses.
 ///
-/// Immutable except for the leader caches inside {@link ShardRoute}, which live on from version to
-/// version. Thread-safe.
+/// Immutable except for the leader caches inside {@link ShardRoute}, which are carried over from
+/// version to version. Thread-safe.
 public final class ShardMap {
-  /// Shard ids index an array; the cluster hands them out one after the other.
+  /// Shard ids index an array; the cluster assigns them sequentially.
   static final int SHARD_ID_MAX = Ring.NO_OWNER - 1;
 
   static final ShardMap EMPTY =
@@ -59,13 +59,13 @@ public final class ShardMap {
     this.ownedEpochs = new long[greatest + 1];
     this.leaderHints = new long[greatest + 1];
     for (ShardRecord shard : state.getShardsList()) {
-      // What the first ring says is not recorded for each shard.
+      // The epoch of the first ring is not recorded for each shard.
       ownedEpochs[shard.getId()] = Math.max(1, shard.getOwnedEpoch());
       leaderHints[shard.getId()] = shard.getLeaderHint();
     }
   }
 
-  /// Prepares a state, carrying the leader caches of `previous` on.
+  /// Builds the map for a state, and carries over the leader caches of `previous`.
   ///
   /// @throws IllegalArgumentException if the state is malformed
   static ShardMap of(ClusterState state, ShardMap previous) {
@@ -123,7 +123,7 @@ public final class ShardMap {
     if (before == null) {
       return new ShardRoute(record.getId(), replicas, record.getLeaderHint());
     }
-    // What this router learned itself is fresher than a hint that has not changed.
+    // The leader that this router has cached is fresher than an unchanged hint.
     long hint = record.getLeaderHint();
     boolean news = hint != 0 && hint != previous.leaderHints[record.getId()];
     if (before.sameReplicas(replicas)) {
@@ -166,8 +166,8 @@ public final class ShardMap {
     return ring == null ? 0 : ring.epoch().value();
   }
 
-  /// Returns the epoch with which what a shard owns last changed; its replicas refuse to read
-  /// ranges for who names another.
+  /// Returns the epoch in which a shard's ownership last changed. Its replicas reject range reads
+  /// that name another epoch.
   public long ownedEpoch(int shard) {
     return shard >= 0 && shard < ownedEpochs.length ? ownedEpochs[shard] : 1;
   }
@@ -196,8 +196,8 @@ public final class ShardMap {
         : groupShards.getOrDefault(group.getAsInt(), List.of(Ring.NO_OWNER));
   }
 
-  /// Like {@link #shardsOf}, for keys whose placement group may have been removed. The unpinned
-  /// shards answer for an unknown group: they have no such keys, and one refuses a map that is
+  /// Like {@link #shardsOf}, for keys whose placement group may have been removed. An unknown group
+  /// maps to the unpinned shards: they have no such keys, and one of them rejects a map that is
   /// older than the group.
   public List<Integer> shardsOfPrefixes(List<byte[]> prefixes) {
     return prefixes.stream()
@@ -241,7 +241,7 @@ public final class ShardMap {
     return ownerOf(StoredKey.token(storedKey));
   }
 
-  /// Returns where a shard is served, null if this version does not know it.
+  /// Returns a shard's route; null if this version does not know the shard.
   public @Nullable ShardRoute route(int shard) {
     return shard >= 0 && shard < routes.length ? routes[shard] : null;
   }

@@ -3,10 +3,10 @@ package io.halcyon.router.shardmap;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 
-/// Where one shard is served: its replicas, and the leader cache.
+/// One shard's replicas and its cached leader.
 ///
-/// The leader is only ever a guess; the node asked decides. A wrong guess costs one hop.
-/// Thread-safe; each shard has its own object, so shards share nothing on the hot path.
+/// The cached leader is only a guess, which the receiving node verifies. A wrong guess costs one
+/// hop. Thread-safe; each shard has its own object, so shards share nothing on the hot path.
 public final class ShardRoute {
   private final int shard;
   private final long[] replicas;
@@ -28,24 +28,24 @@ public final class ShardRoute {
     return replicas.length;
   }
 
-  /// Returns the node believed to lead, 0 if unknown.
+  /// Returns the cached leader; 0 if unknown.
   public long leader() {
     return leader;
   }
 
-  /// Returns whom to ask: the believed leader, else a replica chosen by `turn`, so that successive
-  /// turns walk over all replicas; 0 if the shard has none.
+  /// Returns the node to try: the cached leader, or else a replica chosen by `turn`, so that
+  /// successive values cover all replicas. Returns 0 if the shard has no replica.
   public long candidate(int turn) {
     long known = leader;
     return known != 0 ? known : replica(turn);
   }
 
-  /// Returns a replica chosen by `turn`, whoever leads; 0 if the shard has none.
+  /// Returns a replica chosen by `turn`, regardless of the leader; 0 if the shard has none.
   public long replica(int turn) {
     return replicas.length == 0 ? 0 : replicas[Math.floorMod(turn, replicas.length)];
   }
 
-  /// Notes that `node` answered as the leader.
+  /// Records that `node` responded as the leader.
   public void confirmed(long node) {
     if (leader != node) {
       leader = node;
@@ -55,9 +55,9 @@ public final class ShardRoute {
     }
   }
 
-  /// Notes that `node` does not lead.
+  /// Records that `node` is not the leader.
   ///
-  /// @param hint whom it believes to lead, 0 if it does not know
+  /// @param hint the leader according to `node`; 0 if it does not know
   public void denied(long node, long hint) {
     if (hint != 0 && hint != node) {
       leader = hint;
@@ -66,20 +66,20 @@ public final class ShardRoute {
     }
   }
 
-  /// Notes that `node` could not be asked; somebody else is asked next.
+  /// Records that `node` could not be reached, so that the next attempt goes to another replica.
   public void suspect(long node) {
     if (leader == node) {
       leader = 0;
     }
   }
 
-  /// Notes that `node` left a try unanswered.
+  /// Records that an attempt to `node` timed out.
   public void timedOut(long node) {
     timedOut = node;
     suspect(node);
   }
 
-  /// Returns whether `node` was the last to time out, and has not answered as the leader since.
+  /// Returns whether `node` was the last to time out, and has not responded as the leader since.
   public boolean silent(long node) {
     return timedOut == node;
   }

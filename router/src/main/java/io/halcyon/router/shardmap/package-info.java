@@ -1,5 +1,5 @@
-/// What the router knows of the cluster: the ring, where shards live, who led them last. Holds no
-/// connection; it is fed whole cluster states from outside. Start reading at {@link
+/// The router's view of the cluster: the ring, the replicas of each shard, and their last known
+/// leaders. It holds no connection; callers supply complete cluster states. Start reading at {@link
 /// io.halcyon.router.shardmap.ClusterView}.
 @NullMarked
 package io.halcyon.router.shardmap;

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A reply of the desk, for a thread that waits for it.
+/// A {@link TransactionDesk} callback that a blocking thread can wait for.
 final class Awaited<R> implements TransactionDesk.Reply<R> {
   private final CompletableFuture<Supplier<R>> outcome = new CompletableFuture<>();
 
   private Awaited() {}
 
-  /// @throws HalcyonException with what the call has failed
+  /// @throws HalcyonException if the call fails
   static <R> R of(Consumer<TransactionDesk.Reply<R>> call) {
     Awaited<R> reply = new Awaited<>();
     call.accept(reply);

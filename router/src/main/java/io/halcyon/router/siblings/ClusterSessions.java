@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of SQL at all routers. Thread-safe; blocks.
+/// Lists and signals the SQL sessions of all routers. Thread-safe; blocks.
 public final class ClusterSessions implements Sessions {
-  /// Anybody may send cancel requests, and each that is passed on is work for all nodes.
+  /// Limits concurrently forwarded cancel requests. They need no authentication, and each makes
+  /// work for all nodes.
   private static final int PASSED_ON_MAX = 16;
 
   private static final RouterQuestion LIST =
@@ -118,8 +119,9 @@ public final class ClusterSessions implements Sessions {
     return signalled;
   }
 
-  /// Cancels a session's statement for a client that knows its secret, and returns when that is
-  /// done: later it would hit the next one. As in PostgreSQL, nobody is told what has come of it.
+  /// Cancels a session's statement for a client that knows its secret. Returns only when that is
+  /// done, because a late cancel would hit the next statement. As in PostgreSQL, the client does
+  /// not learn the result.
   public void cancelRequested(int processId, int secret) {
     var _ = send(inTurn, SignalSession.newBuilder().setProcessId(processId).setSecret(secret));
   }

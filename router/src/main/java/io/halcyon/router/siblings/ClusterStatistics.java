@@ -43,8 +43,8 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
 
   private record Round(List<StatisticsAnswer> answers, List<String> silent, long lostMillis) {}
 
-  /// @param id of this router
-  /// @param level the cluster version
+  /// @param id this router's id
+  /// @param level supplies the cluster version
   public ClusterStatistics(LocalStatistics local, Siblings others, long id, IntSupplier level) {
     this.local = local;
     this.others = others;
@@ -157,9 +157,9 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
         known.answered(Lists.map(answers, StatisticsAnswer::getRouter), local.clock().millis()));
   }
 
-  /// Answers another router.
+  /// Serves a request from a peer router.
   ///
-  /// @throws HalcyonException if the question is of a later release
+  /// @throws HalcyonException if the request is from a newer release
   StatisticsAnswer answer(StatisticsQuestion question) {
     known.heard(question.getAsker());
     return apply(question);
@@ -170,7 +170,7 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
     int database = question.getDatabase();
     switch (question.getKind()) {
       case PING -> {
-        // The id is the answer.
+        // The response carries only the id.
       }
       case STATEMENTS -> StatisticsCodec.write(local.report(Scope.STATEMENTS, database), answer);
       case DATABASES -> StatisticsCodec.write(local.report(Scope.DATABASES, database), answer);

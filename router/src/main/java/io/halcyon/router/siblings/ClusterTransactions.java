@@ -13,8 +13,8 @@ import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionLists;
 import java.util.List;
 
-/// The transactions of all routers, for operators. Of one whose router does not answer, its anchor
-/// is asked.
+/// Lists, describes and aborts the transactions of all routers, for operators. If a transaction's
+/// router does not respond, the request goes to its anchor.
 ///
 /// Thread-safe; blocks. Every method may throw {@link io.halcyon.core.failure.HalcyonException}.
 public final class ClusterTransactions {
@@ -39,7 +39,7 @@ public final class ClusterTransactions {
         .build();
   }
 
-  /// @param millis how long an anchor may take; 0 if the client has not said
+  /// @param millis the timeout for a request to the anchor; 0 if the client set none
   public GetTransactionResponse get(GetTransactionRequest request, long millis) {
     List<TxnInfo> found =
         routers

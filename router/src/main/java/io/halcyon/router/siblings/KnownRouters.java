@@ -5,12 +5,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Set;
 
-/// Remembers the other routers, to notice when one has left with its counters. Thread-safe.
+/// Tracks the peer routers, to detect when one has left and its counters are lost. Thread-safe.
 final class KnownRouters {
   private static final int ABSENT_MAX = 256;
 
   private final Set<Long> present = new HashSet<>();
-  // When each was first missed, the oldest first.
+  // When each absent router was first missed, the oldest first.
   private final LinkedHashMap<Long, Long> absent = new LinkedHashMap<>();
   private long lostMillis;
 
@@ -19,9 +19,9 @@ final class KnownRouters {
     present.add(router);
   }
 
-  /// Takes the routers that have answered a question to all.
+  /// Records which routers responded to a broadcast request.
   ///
-  /// @return the last time at which a router may have left; 0 if none has
+  /// @return the latest time at which a router may have left; 0 if none has
   synchronized long answered(Collection<Long> routers, long nowMillis) {
     present.forEach(router -> absent.put(router, nowMillis));
     present.clear();
@@ -32,7 +32,7 @@ final class KnownRouters {
     return absent.values().stream().reduce(lostMillis, Math::max);
   }
 
-  /// Routers may have left unnoticed until a time.
+  /// Records that routers may have left undetected up to the given time.
   synchronized void unknownUntil(long millis) {
     lostMillis = Math.max(lostMillis, millis);
   }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// What this router answers about its own sessions and transactions, to itself and to the others.
-/// Thread-safe; blocks.
+/// Serves requests about this router's sessions and transactions, from itself and from peer
+/// routers. Thread-safe; blocks.
 public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> {
   private final Function<GetConsoleReport, ConsoleReport> console;
   private final OpenSessions sessions;
@@ -45,7 +45,7 @@ public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> 
     return statistics;
   }
 
-  /// @throws HalcyonException if it is a question of a later release, or an abort has failed
+  /// @throws HalcyonException if the request is from a newer release, or an abort has failed
   @Override
   public RouterAnswer apply(RouterQuestion question) {
     RouterAnswer.Builder answer = RouterAnswer.newBuilder();

@@ -101,7 +101,8 @@ final class ReportedLocks {
   }
 
   /// Returns the held row locks, then the awaited ones. Waiters also name holders that have not
-  /// listed the lock: commits under way, large transactions and those of silent routers.
+  /// listed the lock: commits in progress, large transactions, and transactions of unresponsive
+  /// routers.
   static List<RowLock> rows(List<TxnLocks> transactions) {
     record Held(String transaction, ByteString key) {}
     Map<String, Integer> sessions = new HashMap<>();

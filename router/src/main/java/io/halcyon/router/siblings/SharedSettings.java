@@ -63,7 +63,7 @@ public final class SharedSettings implements SystemSettings {
     this.address = address;
   }
 
-  /// Every request of a session asks, so a change applies before the next statement.
+  /// Called for every request of a session, so a change applies before the next statement.
   @Override
   public Values current() {
     ClusterState state = view.current().state();
@@ -91,7 +91,7 @@ public final class SharedSettings implements SystemSettings {
         new Values(
             Map.copyOf(altered),
             Map.of(SystemSettingRules.SLOW_STATEMENT, Long.toString(statements.slowMillis())));
-    // Sessions compare them for each request, which is quickest for the same object.
+    // Sessions compare the values on each request, which is fastest if the object is the same.
     if (!next.equals(values)) {
       values = next;
     }
@@ -152,7 +152,8 @@ public final class SharedSettings implements SystemSettings {
     Siblings routers =
         others.after(_ -> RouterAnswer.newBuilder().setAppliedSettings(applied()).build());
     Siblings.Answers answers = routers.ask(APPLIED, _ -> false);
-    // The router that has run ALTER SYSTEM has waited for its result.
+    // The router that ran ALTER SYSTEM has waited for the new state, so the newest version includes
+    // the change.
     long newest =
         answers.answers().stream()
             .mapToLong(answer -> answer.getAppliedSettings().getStateVersion())

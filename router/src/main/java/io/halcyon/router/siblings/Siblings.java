@@ -7,30 +7,32 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Routers that can be asked. Thread-safe.
+/// A set of routers to which requests can be broadcast. Thread-safe.
 @FunctionalInterface
 public interface Siblings {
-  /// Puts a question to all of them at once. Blocks, for a few seconds at most.
+  /// Sends a request to all routers in parallel. Blocks for a few seconds at most.
   ///
-  /// @param enough whether, with this answer, the others need not be waited for
+  /// @param enough tests whether a response makes it unnecessary to wait for the others
   Answers ask(RouterQuestion question, Predicate<RouterAnswer> enough);
 
-  /// What has come of a question.
+  /// The result of a broadcast.
   ///
-  /// @param silent routers that have not answered, and nodes that have not said which attend them
+  /// @param silent the routers that did not respond, and the nodes that did not report which
+  ///     routers they relay to
   record Answers(List<RouterAnswer> answers, List<String> silent) {
     public Answers {
       answers = List.copyOf(answers);
       silent = List.copyOf(silent);
     }
 
-    /// Returns a part of all answers together.
+    /// Returns one repeated field of all responses, concatenated.
     <T> List<T> all(Function<RouterAnswer, List<T>> part) {
       return answers.stream().map(part).flatMap(List::stream).toList();
     }
   }
 
-  /// Returns these and one more, which is asked first: if it says enough, nobody else is.
+  /// Returns these routers plus the local one. The local router is queried first; if its response
+  /// is sufficient, no request is sent to the others.
   default Siblings after(Function<RouterQuestion, RouterAnswer> own) {
     return (question, enough) -> {
       RouterAnswer first = own.apply(question);

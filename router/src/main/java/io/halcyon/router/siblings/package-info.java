@@ -1,6 +1,6 @@
-/// Sessions and transactions of all routers, as one of them is asked about them: it looks at its
-/// own, and asks the others (docs/internals/read-write-path.md#router-fan-out). It knows nothing of
-/// how questions travel. Start at {@link io.halcyon.router.siblings.Siblings}.
+/// Cluster-wide views of sessions and transactions. The router that receives a request combines its
+/// own data with that of its peers (docs/internals/read-write-path.md#router-fan-out). The package
+/// does not depend on the transport. Start at {@link io.halcyon.router.siblings.Siblings}.
 @NullMarked
 package io.halcyon.router.siblings;
 

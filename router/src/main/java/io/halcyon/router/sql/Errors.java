@@ -5,13 +5,13 @@ import io.halcyon.sql.error.SqlError;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Errors as messages.
+/// Converts SQL errors to protobuf messages.
 final class Errors {
   private static final int CHARS_MAX = 1 << 20;
 
   private Errors() {}
 
-  /// @param sql the text that its position is in
+  /// @param sql the text that the error's position refers to
   static SqlErrorDetail detail(SqlError error, String sql) {
     SqlErrorDetail.Builder detail =
         SqlErrorDetail.newBuilder()

@@ -9,11 +9,11 @@ import io.halcyon.rpc.room.Share;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The room for the large statements of a session that have come and have yet to be run. gRPC hands
-/// them over whole, so that they cannot wait for room outside: without any they are dropped, and
-/// fail in their turn. Thread-safe.
+/// Reserves memory for a session's large statements while they are queued. gRPC delivers a message
+/// whole, so it cannot be left unread until memory is free. A statement that gets no memory is
+/// dropped, and fails when it reaches the head of the queue. Thread-safe.
 final class LargeRequests {
-  /// @param share null if it was dropped
+  /// @param share null if the statement was dropped
   private record Large(int bytes, @Nullable Share share) {}
 
   private final Room room;
@@ -28,7 +28,7 @@ final class LargeRequests {
     this.room = room;
   }
 
-  /// Returns what is to be queued of a request.
+  /// Returns the request to queue: the original, or an empty placeholder if it was dropped.
   synchronized SqlRequest admit(SqlRequest request) {
     int bytes = request.hasExecute() || request.hasDescribe() ? request.getSerializedSize() : 0;
     if (bytes <= Room.SMALL_BYTES || closed) {
@@ -44,9 +44,9 @@ final class LargeRequests {
     return rest;
   }
 
-  /// It is a request's turn. May wait.
+  /// Transfers a request's reservation to the session when the request starts. May block.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it has no room
+  /// @throws io.halcyon.sql.error.SqlError if the request has no memory
   void begin(SqlRequest request, RequestRoom ofSession) {
     Large large;
     synchronized (this) {
@@ -62,7 +62,7 @@ final class LargeRequests {
     ofSession.awaitMessage(large.bytes);
   }
 
-  /// Nothing is run any more.
+  /// Releases the reservations of all queued requests.
   synchronized void close() {
     closed = true;
     for (Large large : queued.values()) {

@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Time by the event loop's timer. Thread-safe.
+/// Implements the SQL engine's timeouts with the event loop's timer. Thread-safe.
 public final class LoopTimeouts implements Timeouts {
   private static final long PAUSE_MILLIS = 2;
   private static final long PAUSE_MILLIS_MAX = 200;

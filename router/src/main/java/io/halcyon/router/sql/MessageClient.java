@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a session returns, as messages. Owned by the session's thread.
+/// Encodes a session's output as gRPC messages. Owned by the session's thread.
 final class MessageClient implements Client {
   private static final int COPY_BYTES = 1 << 20;
 
@@ -31,14 +31,14 @@ final class MessageClient implements Client {
   private boolean asText;
   private boolean wantsAsking;
 
-  /// @param requests waits for what the client says next
+  /// @param requests blocks until the client's next request arrives
   MessageClient(Outlet outlet, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
     this.outlet = outlet;
     this.requests = requests;
     this.context = context;
   }
 
-  /// Sets which request is answered, and how.
+  /// Sets the request that later responses belong to, and applies its output options.
   void answers(SqlRequest request) {
     id = request.getId();
     asText = request.getExecute().getAsText();
@@ -120,7 +120,7 @@ final class MessageClient implements Client {
           throw new SqlError(SqlState.QUERY_CANCELED, "COPY from stdin failed: " + failure);
         }
         default -> {
-          // Said below.
+          // Reported below.
         }
       }
     }
@@ -131,7 +131,7 @@ final class MessageClient implements Client {
 
   @Override
   public void copyOut(int columns, boolean binary) {
-    // Its data says it.
+    // The data messages imply the start of the copy.
   }
 
   @Override
@@ -154,7 +154,7 @@ final class MessageClient implements Client {
     // `done` follows.
   }
 
-  /// The client says what it may not say now: the call ends.
+  /// The client sent a request that is invalid in the current state. It ends the call.
   static final class OutOfOrder extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

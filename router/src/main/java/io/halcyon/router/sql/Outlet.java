@@ -4,20 +4,21 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.sql.context.Client.ClientGone;
 
-/// The way back to the client of one session. Used by the session's thread.
+/// The response stream to the client of one SQL session. Used by the session's thread.
 public interface Outlet {
-  /// Sends a message; waits while the client is slow.
+  /// Sends a message; blocks while the client is slow.
   ///
-  /// @throws ClientGone if it is no more
+  /// @throws ClientGone if the client has disconnected
   void send(SqlResponse response);
 
   /// Lets the client send one more request.
   void takeOneMore();
 
-  /// Makes {@link #send} throw from now on, also where it waits. Any thread.
+  /// Makes {@link #send} throw from now on, including a call that is blocked. Callable from any
+  /// thread.
   void giveUp();
 
-  /// Ends the call.
+  /// Completes the call normally.
   void complete();
 
   /// Ends the call with a failure.

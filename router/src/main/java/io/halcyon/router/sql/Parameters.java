@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The parameters of one statement, as the client gave them.
 record Parameters(List<SqlParameter> given) {
-  /// @return their types; `unknown` where they are to be found
-  /// @throws SqlError if there is no type of an OID
+  /// @return the declared types; `unknown` where they must be inferred
+  /// @throws SqlError if an OID names no type
   List<SqlType> declared(SqlSession session) {
     return given.stream().map(each -> ClientParameters.type(each.getType(), session)).toList();
   }
 
-  /// @param types of the parameters that the statement has
-  /// @return their values, in the carriers of the types
+  /// @param types the types of the statement's parameters
+  /// @return the values, in the physical representation of those types
   @Nullable Object[] values(List<SqlType> types, SqlSession session) {
     if (types.size() != given.size()) {
       throw new SqlError(

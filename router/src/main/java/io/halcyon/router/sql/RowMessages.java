@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes messages of rows: column by column, and small enough to be sent. Used for one batch.
+/// Encodes rows as columnar messages of bounded size. Used for one batch.
 final class RowMessages {
   private static final int MESSAGE_BYTES = 256 << 10;
 
-  /// What clients accept as one message, and no less than they can send in one.
+  /// The largest message that clients accept; they cannot send a larger one either.
   private static final int ROW_BYTES_MAX = FrameMethods.FRAME_BYTES_MAX;
 
-  /// The most that a message spends on one value besides its bytes, if it has only one row.
+  /// The maximum encoding overhead of one value in a single-row message.
   private static final int VALUE_OVERHEAD = 20;
 
   private final List<Column> columns = new ArrayList<>();
@@ -61,7 +61,7 @@ final class RowMessages {
     return SqlTypeInfo.newBuilder().setOid(type.oid()).setName(type.displayName()).build();
   }
 
-  /// Gives the rows to `sink`, in as many messages as it takes.
+  /// Passes the rows to `sink`, in as many messages as needed.
   ///
   /// @throws SqlError if a row is too large to be sent
   void send(Batch batch, Consumer<SqlRows> sink) {
@@ -120,7 +120,7 @@ final class RowMessages {
     }
   }
 
-  /// The values of one column for the message that is being made.
+  /// The values of one column in the message being built.
   private static final class Column {
     private final SqlType type;
     private final Kind kind;

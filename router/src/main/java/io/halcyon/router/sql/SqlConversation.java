@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One session over gRPC: takes requests one after another, on a thread of its own. {@link
-/// #received}, {@link #halfClosed}, {@link #broken}, {@link #end} and what it does as a {@link
-/// OpenSession.Control} are called by others.
+/// One SQL session over gRPC. It processes requests sequentially on its own thread. Other threads
+/// call {@link #received}, {@link #halfClosed}, {@link #broken}, {@link #end} and the methods of
+/// {@link OpenSession.Control}.
 public final class SqlConversation implements OpenSession.Control {
-  /// Requests that a client may have sent ahead of the one that is being run.
+  /// The maximum number of requests that a client may pipeline behind the running one.
   public static final int PIPELINED_MAX = 32;
 
   private static final Logger log = LoggerFactory.getLogger(SqlConversation.class);
@@ -51,7 +51,7 @@ public final class SqlConversation implements OpenSession.Control {
   private final int processId;
   private final int sessionsMax;
   private final Caller caller;
-  // Bounded by the flow control of the call; empty: there are no more.
+  // Bounded by the call's flow control. An empty element marks the end of the stream.
   private final BlockingQueue<Optional<SqlRequest>> requests = new LinkedBlockingQueue<>();
   private final LargeRequests large;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
@@ -70,7 +70,7 @@ public final class SqlConversation implements OpenSession.Control {
   private volatile boolean gone;
   private volatile boolean ending;
 
-  /// Why nothing more is done for the client; null while it is.
+  /// The reason why the session was terminated; null while it is active.
   private volatile @Nullable String dismissal;
 
   private long lastId;
@@ -91,7 +91,7 @@ public final class SqlConversation implements OpenSession.Control {
     this.processId = processId;
   }
 
-  /// Takes a request of the client.
+  /// Queues a client request, or applies a cancel request at once.
   public void received(SqlRequest request) {
     if (request.getKindCase() == SqlRequest.KindCase.CANCEL) {
       cancel(request);
@@ -116,12 +116,12 @@ public final class SqlConversation implements OpenSession.Control {
     }
   }
 
-  /// The client has said all.
+  /// Signals that the client will send no more requests.
   public void halfClosed() {
     requests.add(Optional.empty());
   }
 
-  /// The client is gone: what is under way is cancelled.
+  /// Signals that the client has disconnected, and cancels the running statement.
   public void broken() {
     gone = true;
     cancel();
@@ -139,7 +139,7 @@ public final class SqlConversation implements OpenSession.Control {
       SqlSession session = running;
       if (session != null) {
         session.cancel();
-        // Wakes it if it waits for data to copy.
+        // Wakes the session if it is waiting for COPY data.
         requests.add(Optional.of(cancelOf(current)));
       }
     }
@@ -172,7 +172,7 @@ public final class SqlConversation implements OpenSession.Control {
   /// Ends the session as soon as it is between transactions.
   void end() {
     ending = true;
-    requests.add(Optional.of(cancelOf(0))); // wakes it; no request has this id
+    requests.add(Optional.of(cancelOf(0))); // wakes the session; no request has this id
   }
 
   void run() {
@@ -180,7 +180,7 @@ public final class SqlConversation implements OpenSession.Control {
       converse();
       String why = dismissal;
       if (why == null) {
-        // Tells the client that what has no answer was not begun.
+        // Normal completion tells the client that requests without a response were not started.
         outlet.complete();
       } else {
         outlet.fail(new Failure.Unavailable(why));
@@ -233,7 +233,7 @@ public final class SqlConversation implements OpenSession.Control {
     }
   }
 
-  /// Waits for what the client says next; null at the end.
+  /// Waits for the client's next request; null at the end of the session.
   private @Nullable SqlRequest next() {
     try {
       SqlRequest request = requests.take().orElse(null);
@@ -292,7 +292,7 @@ public final class SqlConversation implements OpenSession.Control {
           answer(request, session, shown, client);
         }
         case COPY_DATA, COPY_END, MAY_WRITE, CANCEL -> {
-          // What is left of a statement that has failed, and of a cancel that has done its work.
+          // Leftovers of a failed statement, or a cancel request that has already taken effect.
         }
         case OPEN -> throw new MessageClient.OutOfOrder("the session is open already");
         case KIND_NOT_SET ->
@@ -317,7 +317,7 @@ public final class SqlConversation implements OpenSession.Control {
     }
     try {
       large.begin(request, shown.room());
-      // Who has come since the request was taken has found nothing to cancel.
+      // A cancel that arrived after the request was dequeued found no running statement.
       if (cancelled.remove(id) || gone || dismissal != null) {
         throw SqlError.cancelled();
       }

@@ -20,12 +20,12 @@ import io.halcyon.sql.text.scalar.Calendar;
 import java.util.Map;
 import java.util.function.IntSupplier;
 
-/// What sessions of SQL are served with, over whichever protocol. Thread-safe.
+/// The services that SQL sessions use, for all protocols. Thread-safe.
 ///
-/// @param processIds numbers sessions, for `pg_backend_pid()` and cancel requests
-/// @param access decides who may log in
+/// @param processIds assigns session ids, for `pg_backend_pid()` and cancel requests
+/// @param access authenticates and authorizes clients
 /// @param open the sessions of this router
-/// @param everywhere those of all routers
+/// @param everywhere the sessions of all routers
 public record SqlServices(
     SqlEngine engine,
     PhysicalClock clock,
@@ -36,12 +36,12 @@ public record SqlServices(
     OpenSessions open,
     ClusterSessions everywhere,
     PreparedMemory prepared) {
-  /// Makes a session, for the calling thread to serve. Blocks.
+  /// Creates a session that the calling thread will serve. Blocks.
   ///
-  /// @param database the name that the client has given; empty for the first
-  /// @param asked the settings that it has given
-  /// @throws io.halcyon.sql.error.SqlError if it is not let into that database, or a setting is
-  ///   wrong
+  /// @param database the name that the client sent; empty for the default database
+  /// @param asked the settings that the client sent
+  /// @throws io.halcyon.sql.error.SqlError if the caller may not connect to that database, or a
+  ///     setting is invalid
   public OpenSession session(
       Caller caller,
       String database,
@@ -62,7 +62,7 @@ public record SqlServices(
     return open.open(session, caller.from(), control);
   }
 
-  /// Makes one that nobody else sees.
+  /// Creates an internal session that is not listed.
   SqlSession unlisted(Settings settings, Identity who) {
     return new SqlSession(
         engine.open(who.databaseId()),

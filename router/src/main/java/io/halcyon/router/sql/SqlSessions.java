@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// The sessions of SQL over gRPC: opens them, bounds how many there are, ends them. Thread-safe.
+/// Opens SQL sessions over gRPC, limits their number, and closes them. Thread-safe.
 public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
@@ -23,16 +23,17 @@ public final class SqlSessions {
   private final Set<SqlConversation> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// @param errors takes the SQLSTATE of each error that is sent to a client
+  /// @param errors receives the SQLSTATE of each error that is sent to a client
   public SqlSessions(SqlConfig config, SqlServices services, Consumer<String> errors) {
     this.errors = errors;
     this.config = config;
     this.services = services;
   }
 
-  /// Begins a conversation, on a virtual thread of its own.
+  /// Starts a session on its own virtual thread.
   ///
-  /// @throws HalcyonException `Overloaded` if there are too many, `Unavailable` at the end
+  /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
+  ///     shutdown
   public SqlConversation open(Outlet outlet, Caller caller) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
@@ -51,7 +52,7 @@ public final class SqlSessions {
         new SqlConversation(outlet, services, number, caller, config.sessionsMax(), errors);
     open.add(conversation);
     if (closed) {
-      // Since the look above; it may have been missed.
+      // `close` began after the check above, and may have missed this session.
       conversation.end();
     }
     Thread.ofVirtual()
@@ -71,13 +72,13 @@ public final class SqlSessions {
     return conversation;
   }
 
-  /// Returns how many there are.
+  /// Returns the number of open sessions.
   public int count() {
     return open.size();
   }
 
-  /// Ends all sessions: idle ones at once, others when their transaction has ended, but after a
-  /// grace whatever they do. Blocks.
+  /// Closes all sessions: idle ones at once, others when their transaction ends, and any that
+  /// remain after the grace period. Blocks.
   public void close(Duration grace) {
     closed = true;
     open.forEach(SqlConversation::end);

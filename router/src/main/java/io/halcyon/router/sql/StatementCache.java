@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The statements of a session that may come again: those last used. Owned by its thread.
+/// An LRU cache of a session's parameterized statements. Owned by the session's thread.
 final class StatementCache {
   private static final int STATEMENTS_MAX = 100;
 
-  /// Longer texts are not kept, so that the memory of a session stays small.
+  /// Longer texts are not cached, so that a session's memory stays small.
   private static final int TEXT_MAX = 16 << 10;
 
   private record Key(String sql, List<SqlType> declared) {}

@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a few statements on temporary tables, and commits that change nothing, when a router has
-/// started, so that its first client does not wait a second for classes and the built-in functions
-/// to be loaded, here and at the nodes. No table is stored, and no session shown. Thread-safe.
+/// Warms up a router after its start, so that its first client does not wait while classes and
+/// built-in functions load, here and on the nodes. It runs a few statements on temporary tables,
+/// and commits that change nothing. It stores no table, and its session is not listed. Thread-safe.
 public final class WarmUp implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
 
-  /// A router that cannot do this in time serves all the same.
+  /// After this timeout the router becomes ready even if the warm-up has not finished.
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /// As whom the log of changes of the schema has it.
+  /// The user name that appears in the DDL log.
   private static final String USER = "(warm-up)";
 
   private static final String SCRIPT =
@@ -63,7 +63,7 @@ public final class WarmUp implements AutoCloseable {
       SELECT version(), current_schema(), typname FROM pg_type WHERE oid = 23
       """;
 
-  /// So many keys lie on shards of all nodes, as a rule.
+  /// This many keys usually cover shards on all nodes.
   private static final int SCRATCH_KEYS = 16;
 
   private final SqlServices services;
@@ -76,7 +76,7 @@ public final class WarmUp implements AutoCloseable {
     this.services = services;
   }
 
-  /// Begins, on a thread of its own, as soon as the router can route.
+  /// Starts the warm-up on its own thread as soon as the router can route.
   public static WarmUp begin(SqlServices services, Storage storage, ClusterView view) {
     WarmUp warmUp = new WarmUp(services, storage);
     view.onChange(_ -> warmUp.beginIf(view.ready()));
@@ -91,12 +91,12 @@ public final class WarmUp implements AutoCloseable {
     }
   }
 
-  /// Returns whether it is done, has failed, or has taken too long.
+  /// Returns whether the warm-up has finished, failed or timed out.
   public boolean isOver() {
     return over.isDone();
   }
 
-  /// Waits until it is over, if it has begun; else it never will.
+  /// Waits for the warm-up to end if it has started, and otherwise prevents it from starting.
   @Override
   public void close() {
     if (begun.getAndSet(true)) {
@@ -135,7 +135,7 @@ public final class WarmUp implements AutoCloseable {
     }
   }
 
-  /// Reads, locks and deletes keys that are not there.
+  /// Reads, locks and deletes keys that do not exist.
   private void commit(int count) {
     List<byte[]> keys =
         Stream.generate(() ->

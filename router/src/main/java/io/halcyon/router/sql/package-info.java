@@ -1,5 +1,4 @@
-/// SQL in sessions of gRPC: conversations with clients, and what they are sent. Start reading at
-/// SqlSessions.
+/// SQL sessions over gRPC, and the encoding of their responses. Start reading at `SqlSessions`.
 @NullMarked
 package io.halcyon.router.sql;
 

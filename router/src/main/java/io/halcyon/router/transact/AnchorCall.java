@@ -8,9 +8,9 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import java.util.concurrent.TimeUnit;
 
-/// Asks the shard that decides a transaction, wherever its anchor is by then, again and again until
-/// it answers or the time is over: for those who are not its coordinator. Requests are idempotent.
-/// Thread-safe.
+/// Sends a request to the shard that currently owns a transaction's anchor, and retries until it
+/// responds or the deadline passes. For callers other than the transaction's coordinator. The
+/// requests are idempotent. Thread-safe.
 final class AnchorCall implements ShardCalls.Reply {
   private final Transactions transactions;
   private final Key anchor;

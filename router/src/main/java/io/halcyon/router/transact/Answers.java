@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Responses of what coordinators answer, with the user's keys. Stateless.
+/// Converts a coordinator's results into client responses, with user keys. Stateless.
 final class Answers {
   private Answers() {}
 
@@ -43,7 +43,7 @@ final class Answers {
     return TxnResponse.newBuilder().setRows(message);
   }
 
-  /// @param limit how many rows were wanted; one more was asked for
+  /// @param limit the number of rows that the client requested; the scan fetched one more
   static TxnResponse.Builder scanned(Answer answer, int limit, Coordinator coordinator) {
     Answer.Rows rows = expect(answer, Answer.Rows.class);
     boolean more = rows.rows().size() > limit;
@@ -86,7 +86,7 @@ final class Answers {
     return message.build();
   }
 
-  /// @param unseen whether nothing was written and nothing is remembered
+  /// @param unseen whether the commit wrote nothing and stored no outcome
   static TxnResponse.Builder committed(Answer answer, boolean unseen, Coordinator coordinator) {
     Answer.Committed committed = expect(answer, Answer.Committed.class);
     return TxnResponse.newBuilder()
@@ -98,7 +98,7 @@ final class Answers {
                 .setByOtherAttempt(coordinator.superseded()));
   }
 
-  /// @param answer what was remembered, if anything was
+  /// @param answer the response stored with the commit, if any
   static TxnCommitted committed(long at, @Nullable Value answer) {
     TxnCommitted.Builder committed = TxnCommitted.newBuilder().setTimestamp(at);
     if (answer != null) {
@@ -135,10 +135,10 @@ final class Answers {
                 .setMessage(lost(txn)));
   }
 
-  /// Returns a sentence about a commit whose answer never came.
+  /// Returns the error message for a commit that got no response.
   static String lost(TxnRef txn) {
     if (DecodedKey.storageOf(txn.anchor().bytes()) != 0) {
-      // The user may be allowed to change the row without reading its key.
+      // Omit the key: the user may be allowed to change the row but not to read its key.
       return "a shard did not answer the commit";
     }
     return "the shard of key "
@@ -150,7 +150,7 @@ final class Answers {
     return new Failure.LockNotAvailable(Conflicts.of(refused.conflict()));
   }
 
-  /// @param over whether the transaction is
+  /// @param over whether the transaction has ended
   static Failure failure(Answer.Failed failed, boolean over) {
     Conflict conflict = failed.conflict();
     return switch (failed.reason()) {
@@ -162,7 +162,8 @@ final class Answers {
       case TIMEOUT -> new Failure.TxnEnded(Failure.EndCause.TIMEOUT, failed.detail());
       case IDLE -> new Failure.TxnEnded(Failure.EndCause.IDLE, failed.detail());
       case TOO_OLD -> new Failure.RetryWindowPassed(failed.detail());
-      // A session that did not end it itself and finds it over: it was too old for its lifetime.
+      // If the transaction has ended although the session did not end it, it has exceeded its
+      // lifetime.
       case INVALID ->
           over
               ? new Failure.TxnEnded(

@@ -20,8 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Says statements to a transaction's driver on its strand, and lets a thread wait for what they
-/// are answered, unless that is cancelled. Owned by that thread; {@link #cancel} by anyone.
+/// A blocking client of a transaction's driver. It submits commands on the driver's strand, and
+/// blocks the calling thread until the result arrives or the command is cancelled. Owned by that
+/// thread; any thread may call {@link #cancel}.
 final class Asker {
   private static final int DECISION_SECONDS = 5;
 
@@ -32,29 +33,30 @@ final class Asker {
   private long toldTimeoutMillis;
   private volatile boolean cancelled;
 
-  // On the strand: who waits for the statement under way, and what that is.
+  // The result future and the command in progress. Accessed only on the strand.
   private @Nullable CompletableFuture<Answer> waiter;
   private @Nullable Statement underWay;
   private int reminders;
 
-  // On the strand: what is said as soon as a read has ended that nobody waits for any more.
+  // The command to submit once an abandoned read has finished. Accessed only on the strand.
   private @Nullable Runnable next;
 
-  /// @param shares tells the owning thread what holds the room for the rows that it reads next
+  /// @param shares supplies, on the owning thread, the memory reservation for the next rows read
   Asker(TransactionDriver driver, Supplier<@Nullable Share> shares) {
     this.shares = shares;
     this.driver = driver;
     this.coordinator = driver.coordinator();
   }
 
-  /// Makes statements fail until {@link #resume}; a commit that is under way only if it has to wait
+  /// Makes commands fail until {@link #resume}. A commit in progress fails only if it has to wait
   /// for a lock.
   void cancel() {
     cancelled = true;
     driver.strand().execute(this::stopWaiting);
   }
 
-  /// A read is left to end by itself, so that the transaction can go on from a savepoint.
+  /// A cancelled read is left to finish in the background, so that the transaction can continue
+  /// from a savepoint.
   private void stopWaiting() {
     if (!cancelled || underWay == null || waiter == null) {
       return;
@@ -98,7 +100,8 @@ final class Asker {
     return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
   }
 
-  /// Buffers a write at once if it can; else returns false, and it has to be [asked][#ask].
+  /// Buffers a write synchronously if possible. Otherwise returns false, and the caller must use
+  /// [#ask].
   boolean tryBuffer(Statement.Put put) {
     return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
   }
@@ -130,7 +133,7 @@ final class Asker {
     }
   }
 
-  /// The session was cancelled, and still waits.
+  /// Called once a second while a cancelled session is still waiting.
   private void reminded() {
     if (waiter == null || waiter.isDone() || reminders++ < patience()) {
       return;
@@ -141,7 +144,8 @@ final class Asker {
     }
   }
 
-  /// To leave an outcome unknown is worse than to be late: that waits out a change of leader.
+  /// Returns how many seconds a cancelled command may still take. An unknown outcome is worse than
+  /// a delay, so a commit gets enough time for a leader change.
   private int patience() {
     return coordinator.decisionOpen() ? DECISION_SECONDS : 1;
   }
@@ -184,7 +188,8 @@ final class Asker {
     waiter = answered;
     reminders = 0;
     if (share != null) {
-      // Rows that a statement keeps beyond its next read are counted by its own budget.
+      // Rows that a statement retains beyond its next read are charged to the statement's own
+      // budget.
       share.reuse();
     }
     driver.readInto(share);

@@ -13,17 +13,17 @@ import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
 import java.nio.charset.StandardCharsets;
 
-/// What a client asks for when it begins a transaction, checked.
+/// The validated parameters of a client's request to begin a transaction.
 record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin origin) {
   private static final int LABEL_BYTES_MAX = 128;
   private static final TxnReadOnly.SnapshotCase NONE = TxnReadOnly.SnapshotCase.SNAPSHOT_NOT_SET;
 
-  /// @throws HalcyonException with what is wrong
+  /// @throws HalcyonException if the request is invalid
   static Beginning of(TxnBegin begin, Transactions transactions, String client) {
     boolean readOnly = begin.hasReadOnly();
     Isolation asked = isolation(begin.getIsolation());
-    // One snapshot, and nothing to validate: that is serializable for whoever only reads. With a
-    // snapshot for each statement a transaction can still only see what is committed.
+    // A read-only transaction on one snapshot is serializable without validation. With a snapshot
+    // for each statement, it still sees only committed data.
     boolean given = readOnly && begin.getReadOnly().getSnapshotCase() != NONE;
     Isolation used =
         readOnly && (given || asked == Isolation.SERIALIZABLE) ? Isolation.SNAPSHOT : asked;
@@ -31,7 +31,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
         new Coordinator.Start(
             begin.hasRequestId() ? request(begin.getRequestId()) : transactions.nextToldRequest(),
             Transactions.nextCoordinator(),
-            // What is never written and never remembered needs no place to be decided at.
+            // A read-only transaction writes nothing and stores no outcome, so it needs no anchor.
             readOnly || begin.getAnchor().isEmpty() ? null : Statements.key(begin.getAnchor()),
             used,
             readOnly ? readAt(begin.getReadOnly(), transactions) : 0);
@@ -46,7 +46,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
         settings, start, new Origin(client, label(begin.getLabel()), asked, readOnly));
   }
 
-  /// @throws HalcyonException if it is too long
+  /// @throws HalcyonException if the label is too long
   static String label(String label) {
     if (label.getBytes(StandardCharsets.UTF_8).length > LABEL_BYTES_MAX) {
       throw invalid("a label may have " + LABEL_BYTES_MAX + " bytes");
@@ -54,7 +54,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     return label;
   }
 
-  /// @throws HalcyonException if it is none
+  /// @throws HalcyonException if the id has no creation time
   static RequestId request(io.halcyon.proto.v1.RequestId id) {
     if (id.getCreatedMillis() <= 0) {
       throw invalid("a request id must say when the request was created");
@@ -78,7 +78,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     return millis;
   }
 
-  /// Returns the snapshot of the past to read at; 0 for one of now.
+  /// Returns the historical timestamp to read at; 0 for the present.
   private static long readAt(TxnReadOnly readOnly, Transactions transactions) {
     return switch (readOnly.getSnapshotCase()) {
       case AT_TIMESTAMP -> past(readOnly.getAtTimestamp(), transactions);
@@ -87,7 +87,8 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     };
   }
 
-  /// A leader that read far ahead of all clocks would hold its writers back until then.
+  /// Validates a read timestamp. A read far ahead of all clocks would delay the leader's writers
+  /// until that time.
   static long past(long timestamp, Transactions transactions) {
     if (timestamp <= 0) {
       throw invalid("a timestamp to read at must be positive");
@@ -103,8 +104,8 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     return timestamp;
   }
 
-  /// Returns the snapshot of an age; 0 for the present. What is as old as it may be meets no
-  /// writers.
+  /// Returns the snapshot timestamp for a staleness bound; 0 for the present. The oldest allowed
+  /// snapshot avoids conflicts with writers.
   static long stale(long stalenessMillis, Transactions transactions) {
     long most = transactions.config().stalenessMax().toMillis();
     long age = Math.min(stalenessMillis, most);

@@ -22,14 +22,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a transaction that the router runs for a request, over stored keys. Unlike SQL's
-/// it shows the timestamps of versions. Calls block, and throw [HalcyonException]. Owned by one
-/// thread.
+/// One attempt of a transaction over stored keys that the router runs for a request. Unlike an SQL
+/// transaction, it exposes the timestamps of versions. Methods block, and throw [HalcyonException].
+/// Owned by one thread.
 public final class BlockingTransaction {
   private static final int WRITE_BYTES = 64;
   private static final int PAGE_ROWS = 1_000;
 
-  /// The attempt cannot go on: it has lost, or another one of its request has committed.
+  /// The attempt cannot continue: it must restart after a conflict, or another attempt of its
+  /// request has committed.
   static final class Interrupted extends RuntimeException {
     private static final long serialVersionUID = 1;
     final transient Answer answer;
@@ -71,7 +72,7 @@ public final class BlockingTransaction {
     return rows(new Statement.Get(keys)).rows();
   }
 
-  /// Returns the value of a key under the attempt's own writes; null if it is absent.
+  /// Returns a key's value, including the attempt's own writes; null if it is absent.
   public @Nullable Value get(Key key) {
     return writes.containsKey(key)
         ? writes.get(key)
@@ -91,7 +92,8 @@ public final class BlockingTransaction {
 
   /// Visits the committed rows of a range in key order, without the attempt's own writes.
   ///
-  /// @param place a key that has the token of all keys of the range; null if they may be anywhere
+  /// @param place a key with the token that all keys of the range share; null if they may be on any
+  ///     shard
   public void scan(Span range, @Nullable Key place, Consumer<Row> visitor) {
     Key start = range.start();
     while (range.contains(start)) {
@@ -116,7 +118,7 @@ public final class BlockingTransaction {
 
   /// Runs the steps of a client's program, and buffers its writes.
   ///
-  /// @param put is told each key that the program gives a value
+  /// @param put called with each key to which the program writes a value
   /// @return the response, without timestamps
   public OneShotResponse run(List<OneShotStep> steps, Consumer<Key> put) {
     ProgramRun run = new ProgramRun(steps, true, nowMillis());

@@ -29,24 +29,24 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs requests whose logic is the router's own as serializable transactions, again whenever they
-/// lose. Thread-safe. Blocks: for virtual threads.
+/// Runs requests that the router implements itself as serializable transactions, and retries them
+/// after serialization failures. Thread-safe. Blocks; call it from virtual threads.
 public final class BlockingTransactions {
   private static final byte DONE = 0;
   private static final byte INVALID = 1;
   private static final byte WRONG_VALUE = 2;
   private static final long DEFAULT_MILLIS = 30_000;
 
-  /// Who asks, and for how long.
+  /// The role and timeout of a request.
   ///
-  /// @param role as request ids are bound to it
-  /// @param millis how long a transaction may take; 0 if the client has not said
+  /// @param role the role in the form that request ids are bound to
+  /// @param millis the transaction's timeout; 0 if the client set none
   public record Requester(long role, long millis) {}
 
-  /// A request with its id.
+  /// A request's id, fingerprint and timeout.
   public record Named(RequestId id, RequestBinding binding, long millis) {}
 
-  /// What a request came to, in the attempt that took effect.
+  /// The commit timestamp and response of the attempt that took effect.
   public record Outcome(long timestamp, ByteString answer) {}
 
   private final Transactions transactions;
@@ -55,13 +55,13 @@ public final class BlockingTransactions {
     this.transactions = transactions;
   }
 
-  /// Returns the level of compatibility that the cluster works at.
+  /// Returns the cluster version.
   public int level() {
     awaitRouting();
     return Levels.of(transactions.view().current().state());
   }
 
-  /// Serves a request within the router's bound on requests under way.
+  /// Serves a request under the router's admission control.
   public <R> R admitted(int bytes, Supplier<R> work) {
     Failure refused = transactions.admission().admit(bytes);
     if (refused != null) {
@@ -89,12 +89,12 @@ public final class BlockingTransactions {
         requester.millis());
   }
 
-  /// Checks a client's program against the limits, and returns the key at which it is decided.
+  /// Checks a client's program against the limits, and returns its anchor.
   public static Key anchor(OneShotRequest program) {
     return Statements.key(ProgramCheck.of(program).anchor());
   }
 
-  /// Returns what a client's program does with keys, whichever branches it takes.
+  /// Returns the key accesses of all branches of a client's program.
   public static List<KeyUse> uses(OneShotRequest program) {
     return StatementUses.of(program.getStepsList());
   }
@@ -115,7 +115,7 @@ public final class BlockingTransactions {
         start(transactions.nextRequest(), null, Isolation.SNAPSHOT, timestamp), millis, body, null);
   }
 
-  /// Runs a transaction that may be repeated without harm, so that its outcome is not remembered.
+  /// Runs an idempotent transaction, whose outcome is not stored.
   public <R> R update(long millis, Function<BlockingTransaction, R> body) {
     return attempts(
         start(transactions.nextRequest(), null, Isolation.SERIALIZABLE, 0),
@@ -128,10 +128,10 @@ public final class BlockingTransactions {
         null);
   }
 
-  /// Runs a request at most once. Its answer is remembered under its id, and so is a failure of the
-  /// kinds `Invalid` and `WrongValue`, which discards its writes.
+  /// Runs a request at most once. Its response is stored under its id. So is an `Invalid` or
+  /// `WrongValue` failure, which discards the writes.
   ///
-  /// @param anchor the same for each repetition of the request
+  /// @param anchor must be the same for each retry of the request
   public Outcome once(Named request, Key anchor, Function<BlockingTransaction, MessageLite> body) {
     Answer.Committed committed =
         attempts(
@@ -181,7 +181,8 @@ public final class BlockingTransactions {
     return new Coordinator.Start(id, Transactions.nextCoordinator(), anchor, isolation, readAt);
   }
 
-  /// @param superseded makes the result if another attempt has committed; null if there is no other
+  /// @param superseded builds the result if another attempt has committed; null if that cannot
+  ///     happen
   private <R> R attempts(
       Coordinator.Start start,
       long millis,

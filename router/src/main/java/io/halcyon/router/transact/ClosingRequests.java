@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks leaders in the background to keep closing timestamps. They would not hear of the reads that
-/// their followers serve. Thread-safe; never blocks.
+/// Requests in the background that leaders keep advancing their closed timestamps. Leaders would
+/// otherwise not know about the reads that their followers serve. Thread-safe; never blocks.
 final class ClosingRequests {
   private static final Logger log = LoggerFactory.getLogger(ClosingRequests.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -26,7 +26,7 @@ final class ClosingRequests {
 
         @Override
         public void failed(Failure failure) {
-          // Reads fall back to the leader, and the next one asks again.
+          // Reads fall back to the leader, and a later read repeats the request.
           log.atDebug()
               .addKeyValue("problem", failure.message())
               .log("closed timestamps were not requested");
@@ -42,7 +42,7 @@ final class ClosingRequests {
     this.dispatcher = dispatcher;
   }
 
-  /// Takes note that a shard is read at a snapshot of an age.
+  /// Records that a shard is being read at a snapshot of the given age.
   void reading(ShardId shard, long epoch, int ageMillis) {
     long now = dispatcher.nowNanos();
     Sent last = sent.get(shard);

@@ -9,7 +9,7 @@ import io.halcyon.txn.participant.Response;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Times one transaction for its metrics, by what passes between coordinator and shards. Not
+/// Records one transaction's metrics from the messages between its coordinator and the shards. Not
 /// thread-safe.
 final class CommitWatch {
   private final TransactionEvents events;
@@ -112,7 +112,7 @@ final class CommitWatch {
         failed(failed.reason());
       }
       case Answer.Rows _, Answer.Done _ -> {
-        // It goes on.
+        // The transaction continues.
       }
     }
   }
@@ -123,7 +123,7 @@ final class CommitWatch {
       case TIMEOUT, IDLE -> ended(TransactionEvents.End.TIMED_OUT);
       case TOO_LARGE, TOO_OLD -> ended(TransactionEvents.End.FAILED);
       case INVALID -> {
-        // Of one statement.
+        // Only the command failed, not the transaction.
       }
     }
   }
@@ -142,13 +142,13 @@ final class CommitWatch {
     }
   }
 
-  /// Nothing of it is left.
+  /// Called when the transaction's cleanup is complete.
   void finished(long nanos) {
     if (resolveNanos != 0) {
       events.phase(TransactionEvents.Phase.RESOLVE, nanos - resolveNanos);
       resolveNanos = 0;
     }
-    // What expired while nobody spoke.
+    // A transaction with no recorded outcome expired while it was idle.
     ended(TransactionEvents.End.TIMED_OUT);
   }
 }

@@ -8,14 +8,14 @@ import io.halcyon.proto.v1.TxnCondition;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Decides conditions of programs, as a shard decides those of its conditional operations.
-/// Stateless.
+/// Evaluates the conditions of programs, in the same way as a shard evaluates those of conditional
+/// operations. Stateless.
 final class Conditions {
   private Conditions() {}
 
-  /// Returns the user's key that a condition is about.
+  /// Returns the user key that a condition tests.
   ///
-  /// @throws HalcyonException with `Invalid` if it says nothing
+  /// @throws HalcyonException with `Invalid` if the condition has no kind
   static ByteString key(TxnCondition condition) {
     return switch (condition.getKindCase()) {
       case COMPARE -> condition.getCompare().getKey();
@@ -26,7 +26,8 @@ final class Conditions {
     };
   }
 
-  /// @throws HalcyonException with `WrongValue` if a number is asked for where there is none
+  /// @throws HalcyonException with `WrongValue` if a numeric condition meets a value that is not a
+  ///     number
   static boolean holds(TxnCondition condition, @Nullable Cell cell) {
     return switch (condition.getKindCase()) {
       case COMPARE -> holds(condition.getCompare(), cell);

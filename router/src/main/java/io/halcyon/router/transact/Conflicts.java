@@ -7,8 +7,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import org.jspecify.annotations.Nullable;
 
-/// Conflicts as clients see them: the other transaction by its name, the key without its keyspace,
-/// and what would help.
+/// Converts conflicts to their client form: the other transaction's name, the user key, and a hint.
 public final class Conflicts {
   private Conflicts() {}
 

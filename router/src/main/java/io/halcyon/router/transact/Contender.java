@@ -7,13 +7,15 @@ import io.halcyon.txn.record.TxnRef;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction's part in the router's {@link Latches}. Owned by its strand.
+/// Manages one transaction's claim on the router's {@link Latches}. Owned by the transaction's
+/// strand.
 final class Contender {
-  /// A transaction that writes more keys does without latches: it would seldom get all at once.
+  /// A transaction that writes more keys uses no latches, because it would seldom get all of them
+  /// at once.
   private static final int KEYS_MAX = 16;
 
-  /// Who is not done after so long is waited for at the shards, where deadlocks are found and lock
-  /// timeouts count.
+  /// Latches are released after this time. Waiters then wait at the shards, where deadlocks are
+  /// detected and lock timeouts apply.
   static final long HOLD_MILLIS_MAX = 200;
 
   private final Transactions transactions;
@@ -21,7 +23,7 @@ final class Contender {
   private final Strand strand;
   private final Coordinator coordinator;
   private Latches.@Nullable Claim claim;
-  // What follows the wait; null if there is none.
+  // The restart to run once the latches are granted; null if the transaction is not waiting.
   private @Nullable Runnable restart;
   private long sinceNanos;
 
@@ -32,15 +34,16 @@ final class Contender {
     this.coordinator = coordinator;
   }
 
-  /// Returns who is trying again for a key that a first attempt is about to commit; null if nobody.
-  /// The shards would refuse that commit too, but perhaps only after others have prepared it.
+  /// Returns a retrying transaction that has latched a key which this first attempt is about to
+  /// commit; null if there is none. The shards would reject the commit too, but perhaps only after
+  /// other shards have prepared it.
   Input.@Nullable Outrun rival() {
     return latches.inUse() && coordinator.restarts() == 0
         ? latches.rival(coordinator.contested(KEYS_MAX))
         : null;
   }
 
-  /// Runs `then` when it is the turn of the attempt that has lost; perhaps at once.
+  /// Runs `then` once the restarting transaction has its latches, possibly at once.
   void queue(Runnable then) {
     leave();
     List<Key> keys = coordinator.contested(KEYS_MAX);
@@ -58,7 +61,7 @@ final class Contender {
     }
   }
 
-  /// Ends the wait, if there is one, and goes on with what follows it.
+  /// Ends the wait, if any, and runs the pending restart.
   private void waitNoMore() {
     Runnable then = restart;
     if (then != null) {
@@ -79,7 +82,7 @@ final class Contender {
     }
   }
 
-  /// Lets go of the keys, or of the place in their queues and of what was to follow.
+  /// Releases the latches, or leaves their queues and drops the pending restart.
   void leave() {
     Latches.Claim left = claim;
     claim = null;

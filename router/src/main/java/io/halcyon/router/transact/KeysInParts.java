@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the values of many keys, of which nobody knows before how large they are. Stateless.
+/// Reads many keys in chunks, because the total size of their values is not known in advance.
+/// Stateless.
 final class KeysInParts {
-  /// Reads some of the keys.
+  /// Reads one chunk of keys.
   @FunctionalInterface
   interface Part {
-    /// Returns a value or null for each key; null if they are too many bytes, which one never is.
+    /// Returns a value or null for each key. Returns null instead of a list if the values are too
+    /// large together, which never happens for a single key.
     @Nullable List<byte @Nullable []> read(List<byte[]> keys);
   }
 

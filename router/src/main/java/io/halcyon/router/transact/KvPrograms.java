@@ -23,8 +23,8 @@ import io.halcyon.rpc.trace.TraceSpan;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Batches and conditional operations on keys of several shards, as programs under their requests'
-/// ids. Keys are stored keys outside, users' keys in programs. Thread-safe, stateless.
+/// Runs multi-shard batches and conditional operations as programs, under their request ids.
+/// Requests have stored keys, and programs have user keys. Thread-safe, stateless.
 public final class KvPrograms implements AcrossShards {
   private final OneShots oneShots;
 
@@ -72,7 +72,8 @@ public final class KvPrograms implements AcrossShards {
         response -> ProgramResults.conditional(response, always, response.getTimestamp()));
   }
 
-  /// The first key that is written or, if none is, the first named: the same each time.
+  /// Returns the first key written or, if there is none, the first key named. Every retry gets the
+  /// same anchor.
   private static ByteString anchor(ConditionalRequest conditional) {
     for (Operation operation : conditional.getThenList()) {
       if (operation.hasWrite()) {

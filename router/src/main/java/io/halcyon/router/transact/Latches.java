@@ -12,31 +12,33 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// The order in which this router's transactions try again for keys that they have lost
+/// Orders the retries of this router's transactions on contended keys
 /// (docs/internals/two-phase-commit.md#contention).
 ///
-/// At the shards they would lock one key and wait for the next, in the way of all who want the
-/// first: chains form, of which only the head is at work. Here a transaction gets all its keys at
-/// once or none, as in conservative two-phase locking (Bernstein, Hadzilacos and Goodman 1987,
-/// section 3.4), so as many are at work as have no key in common. Later ones overtake who still
-/// lacks a key, but only so often.
+/// At the shards, a transaction would lock one key and wait for the next, blocking all transactions
+/// that need the first. Wait chains would form in which only the head makes progress. Here a
+/// transaction acquires all its keys at once or none, as in conservative two-phase locking
+/// (Bernstein, Hadzilacos and Goodman 1987, section 3.4), so transactions with disjoint keys run
+/// concurrently. A later transaction may overtake one that still lacks a key, but only a limited
+/// number of times.
 ///
-/// Latches are about speed alone: what is isolated from what is up to the shards' locks.
+/// Latches affect only performance; the shards' locks provide isolation.
 ///
 /// Thread-safe; never blocks.
 final class Latches {
-  /// Who is first in a key's queue and was overtaken so often has that key kept for it.
+  /// Once the head of a key's queue has been overtaken this often, the key is reserved for it.
   static final int OVERTAKEN_MAX = 8;
 
-  /// What one transaction holds or waits for.
+  /// The keys that one transaction holds or waits for.
   static final class Claim {
     private final TxnRef txn;
     private final List<Key> keys;
     private final Runnable granted;
     private int overtaken;
 
-    /// @param keys no two of them equal
-    /// @param granted called at most once, on the thread that has made way, outside of any lock
+    /// @param keys must be distinct
+    /// @param granted called at most once, on the thread that released the last missing key,
+    ///     outside any lock
     Claim(TxnRef txn, List<Key> keys, Runnable granted) {
       this.txn = txn;
       this.keys = List.copyOf(keys);
@@ -48,7 +50,7 @@ final class Latches {
     private final SequencedSet<Claim> queue = new LinkedHashSet<>();
     private @Nullable Claim holder;
 
-    /// Returns who has the key or has it kept; null if anybody may take it.
+    /// Returns the claim that holds the key or for which it is reserved; null if the key is free.
     @Nullable Claim owner() {
       boolean kept =
           holder == null && !queue.isEmpty() && queue.getFirst().overtaken >= OVERTAKEN_MAX;
@@ -63,14 +65,14 @@ final class Latches {
 
   private volatile boolean inUse;
 
-  /// Returns whether anything is held or waited for; costs no lock.
+  /// Returns whether any latch is held or awaited. Takes no lock.
   boolean inUse() {
     return inUse;
   }
 
-  /// Takes all keys of a claim, or queues it; either way it must be released.
+  /// Acquires all keys of a claim, or queues it. In both cases the claim must be released.
   ///
-  /// @return whether it has them now; if not it will be told
+  /// @return whether the keys were acquired; if not, the claim's callback runs when they are
   boolean acquire(Claim claim) {
     synchronized (lock) {
       claim.keys.forEach(key -> latch(key).queue.add(claim));
@@ -79,7 +81,7 @@ final class Latches {
     }
   }
 
-  /// Lets go of what a claim holds or waits for.
+  /// Releases a claim's keys, or removes it from their queues.
   void release(Claim claim) {
     List<Claim> next = new ArrayList<>();
     synchronized (lock) {
@@ -96,7 +98,7 @@ final class Latches {
     next.forEach(granted -> granted.granted.run());
   }
 
-  /// Returns who has one of the keys, or has it kept; null if nobody has.
+  /// Returns a transaction that holds or has reserved one of the keys; null if there is none.
   Input.@Nullable Outrun rival(List<Key> keys) {
     synchronized (lock) {
       for (Key key : keys) {
@@ -133,7 +135,7 @@ final class Latches {
     }
   }
 
-  /// All queues are in the order of coming, so nothing is kept from the one who came first of all.
+  /// All queues are in arrival order, so no key is ever reserved against the oldest claim.
   @GuardedBy("lock")
   private boolean grant(Claim claim) {
     for (Key key : claim.keys) {

@@ -3,7 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.proto.v1.Fence;
 import io.halcyon.txn.record.Key;
 
-/// The statements of a session that concern leases and locks. They block, and throw
+/// The commands of a transaction session that concern leases and locks. They block, and throw
 /// `HalcyonException` to end the transaction.
 public interface LeaseStatements {
   void fence(BlockingTransaction txn, Fence fence);

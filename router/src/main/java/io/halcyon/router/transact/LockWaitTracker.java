@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Follows a transaction's lock waits by the responses of shards. Times are monotonic nanoseconds.
+/// Tracks a transaction's lock waits from the responses of shards. Times are monotonic nanoseconds.
 /// Owned by the transaction's strand.
 final class LockWaitTracker {
   /// A wait for a row lock.
@@ -22,7 +22,7 @@ final class LockWaitTracker {
   private LockWaitMeter meter = new LockWaitMeter();
   private @Nullable Wait current;
 
-  /// Books the waits of the next statement on a meter.
+  /// Sets the meter that records the waits of the next command.
   void bookOn(LockWaitMeter next) {
     meter = next;
   }
@@ -31,7 +31,7 @@ final class LockWaitTracker {
     return current;
   }
 
-  /// @param waitedMillis by this request, as its shard has reported
+  /// @param waitedMillis the lock wait of this request, as reported by its shard
   void answered(Request request, Response response, long waitedMillis, long sent, long now) {
     long granted = Math.min(now, sent + TimeUnit.MILLISECONDS.toNanos(waitedMillis));
     if (response instanceof Response.Waiting waiting) {
@@ -62,7 +62,7 @@ final class LockWaitTracker {
     }
   }
 
-  /// The time without a leader is no lock wait.
+  /// Time without a leader does not count as a lock wait.
   void failed(Request request, long sent) {
     endIfAwaited(request, sent);
   }

@@ -7,11 +7,12 @@ import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 
-/// Tells a meter of a transaction's reads and locks. Stateless.
+/// Counts a transaction's read and lock requests in a traffic meter. Stateless.
 final class MeteredCalls {
   private MeteredCalls() {}
 
-  /// Counts a request that is about to be sent; returns who is to hear of its answer.
+  /// Counts a request that is about to be sent, and returns a callback that also counts its
+  /// response.
   static ShardCalls.Reply counted(Effect.Send send, ShardCalls.Reply reply, TrafficMeter meter) {
     if (!(send.request() instanceof Request.Read || send.request() instanceof Request.Lock)) {
       return reply;

@@ -17,18 +17,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Clears the way of single operations: asks the anchor of each transaction that is in the way for
-/// its outcome, which ends those whose routers are dead, and resolves at the shard what it has left
-/// there.
+/// Resolves the transactions that block single operations. It pushes each blocker at its anchor,
+/// which aborts the blocker if its router is dead. It then resolves the intents and locks that
+/// ended transactions have left on the blocked shard.
 ///
 /// Thread-safe; never blocks.
 public final class Obstacles implements Unblocker {
   private static final Logger log = LoggerFactory.getLogger(Obstacles.class);
 
-  /// The next try finds what is left.
+  /// The maximum number of blockers resolved at once. The next attempt finds the rest.
   private static final int AT_ONCE_MAX = 16;
 
-  /// How long the anchor waits for a decision before it says that there is none.
+  /// How long the anchor waits for a decision before it reports the transaction as pending.
   private static final long PATIENCE_MILLIS = 10;
 
   private final Transactions transactions;
@@ -37,7 +37,7 @@ public final class Obstacles implements Unblocker {
     this.transactions = transactions;
   }
 
-  /// A transaction, and a key that it keeps from others.
+  /// A blocking transaction and a key that it holds.
   private record Obstacle(TxnRef txn, Key key) {}
 
   @Override
@@ -80,7 +80,7 @@ public final class Obstacles implements Unblocker {
     };
   }
 
-  /// The obstacles of one operation at one time.
+  /// The resolution of the blockers of one attempt of an operation.
   private final class Round {
     private final ShardId shard;
     private final AtomicInteger open;
@@ -107,7 +107,7 @@ public final class Obstacles implements Unblocker {
 
             @Override
             public void failed(Failure failure) {
-              unknown(); // the next try asks again
+              unknown(); // the operation's next attempt pushes again
             }
           };
       Request push = new Request.Push(obstacle.txn(), 0, PATIENCE_MILLIS);

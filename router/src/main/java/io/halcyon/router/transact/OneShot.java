@@ -22,26 +22,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One program on its way: reads what it needs, runs it, commits what it came to; again from the
-/// start, after a pause, whenever it loses to another transaction.
+/// Executes one program: it reads the keys that the program needs, evaluates it, and commits the
+/// result. After a serialization failure it backs off and starts again.
 ///
 /// | an attempt ends with | then |
 /// |---|---|
-/// | committed, by whatever attempt of the request | what was remembered is the answer |
-/// | a value that does not allow a step | that is remembered like a success |
-/// | must restart | a pause, then a new attempt with the locks of the last |
-/// | anything else | that is the answer |
+/// | committed, by any attempt of the request | the stored response is returned |
+/// | a value that is invalid for a step | the failure is stored like a success |
+/// | must restart | a backoff, then a new attempt with the locks of the last |
+/// | anything else | that failure is returned |
 ///
-/// Owned by its strand; {@link #cancel} may be called by anyone.
+/// Owned by its strand; any thread may call {@link #cancel}.
 final class OneShot {
   private static final int WRITE_BYTES = 64;
   private static final Failure CANCELLED = new Failure.Unavailable("the call was cancelled");
 
-  /// What to run.
+  /// A program to execute.
   ///
-  /// @param results whether what the steps come to is wanted
+  /// @param results whether the results of the steps are returned
   /// @param effects whether it may write or refuse
-  /// @param named whether the request may be repeated, so that its outcome must be remembered
+  /// @param named whether the request may be retried, so that its outcome must be stored
   record Program(
       List<OneShotStep> steps,
       Key anchor,
@@ -49,13 +49,13 @@ final class OneShot {
       boolean effects,
       boolean named,
       RequestBinding binding) {
-    /// Returns whether its answer will be kept at a shard.
+    /// Returns whether its response will be stored on a shard.
     boolean remembered() {
       return effects || named;
     }
   }
 
-  /// Gives the room of what was read back with the answer.
+  /// Releases the memory of the rows read once the reply is delivered.
   private record Leaving(OneShots.Reply reply, Share share) implements OneShots.Reply {
     @Override
     public void answered(OneShotResponse response) {
@@ -81,7 +81,7 @@ final class OneShot {
   private int restarts;
   private boolean cancelled;
 
-  /// @throws HalcyonException if it may not begin
+  /// @throws HalcyonException if the transaction is not admitted
   OneShot(
       Transactions transactions,
       Program program,
@@ -112,7 +112,8 @@ final class OneShot {
     strand.execute(this::read);
   }
 
-  /// Nobody waits for the answer any more: rolls back what has not happened yet.
+  /// Cancels the program because the client has left. It is rolled back unless it may already have
+  /// committed.
   void cancel() {
     strand.execute(() -> {
       cancelled = true;
@@ -185,7 +186,7 @@ final class OneShot {
     commit(answer);
   }
 
-  /// @return false if that has ended the transaction
+  /// @return false if the write failed, which ends the transaction
   private boolean put(Key key, @Nullable Cell cell) {
     byte[] value = cell == null ? null : cell.value().toByteArray();
     Failure full =
@@ -208,7 +209,7 @@ final class OneShot {
     say(new Statement.Commit(sealed, program.named()), _ -> {});
   }
 
-  /// What a statement is answered with if it succeeds.
+  /// The callback for a command that succeeds.
   private interface Success {
     void answered(Answer answer);
   }
@@ -255,7 +256,7 @@ final class OneShot {
     boolean over = driver.coordinator().over();
     Failure failure = Answers.failure(failed, over);
     if (!over) {
-      // A statement that was refused is the whole program here.
+      // Here a rejected command fails the whole program.
       var _ = driver.end(failure);
     }
     boolean late =
@@ -270,7 +271,8 @@ final class OneShot {
       reply.failed(CANCELLED);
       return;
     }
-    // The second attempt locks what the first has lost, and may hold those locks already.
+    // The second attempt starts at once: it locks the keys on which the first conflicted, and may
+    // hold those locks already.
     long pause = restarts == 0 ? 0 : transactions.backoff().nanos(restarts - 1);
     restarts++;
     if (!LoopTimer.after(transactions.timers(), pause, () -> strand.execute(this::again))) {

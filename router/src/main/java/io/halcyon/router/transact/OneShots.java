@@ -17,7 +17,7 @@ import io.halcyon.txn.record.Key;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs whole transactions that arrive in one message. Thread-safe; never blocks.
+/// Runs programs: whole transactions that arrive in one message. Thread-safe; never blocks.
 public final class OneShots {
   private static final int REQUEST_BYTES = 64;
 
@@ -27,7 +27,7 @@ public final class OneShots {
     this.transactions = transactions;
   }
 
-  /// Takes the end of a program; called once, on an event loop or at once.
+  /// The callback for a program's result. Called once, on an event loop or synchronously.
   public interface Reply {
     /// Returns the span of the request.
     default TraceSpan span() {
@@ -39,18 +39,18 @@ public final class OneShots {
     void failed(Failure failure);
   }
 
-  /// A program on its way.
+  /// A handle to a running program.
   @FunctionalInterface
   public interface Running {
-    /// Nobody waits for the answer any more.
+    /// Cancels the program because the client has left.
     void cancel();
   }
 
   /// Runs a client's program.
   ///
-  /// @param millis how long it may take; 0 if the client has not said
+  /// @param millis the timeout; 0 if the client set none
   /// @param client `host:port`, for operators
-  /// @param guard judges what the program does with keys, whichever branches it takes
+  /// @param guard authorizes the key accesses of all branches of the program
   public Running execute(
       OneShotRequest request, long millis, String client, KeyGuard guard, Reply reply) {
     Admission admission = transactions.admission();
@@ -112,7 +112,7 @@ public final class OneShots {
     }
   }
 
-  /// Runs a program of the router's own; its admission is the caller's.
+  /// Runs a program that the router built. The caller is responsible for admission control.
   void run(
       List<OneShotStep> steps,
       ByteString anchor,

@@ -2,12 +2,12 @@ package io.halcyon.router.transact;
 
 import io.halcyon.txn.coordinator.Isolation;
 
-/// Who has begun a transaction and how, for operators.
+/// Describes which client began a transaction and in which mode, for operators.
 ///
-/// @param client `host:port` of the client; empty for what the router itself began
-/// @param label given by the client
-/// @param session of SQL; 0 for none
-/// @param staleMillis the age that its snapshot began with, if followers may serve it; else 0
+/// @param client `host:port` of the client; empty if the router began it
+/// @param label the label that the client set
+/// @param session the SQL session's id; 0 for none
+/// @param staleMillis the initial age of its snapshot, if followers may serve it; otherwise 0
 record Origin(
     String client,
     String label,

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at a program before it is run: whether it is within the limits of the public API, which
-/// key it is decided at, whether it may write. Used once.
+/// Validates a program against the limits of the public API, and determines its anchor and whether
+/// it may write. Used once.
 final class ProgramCheck {
   private static final int STEPS_MAX = 1_000;
   private static final int DEPTH_MAX = 8;
@@ -25,7 +25,7 @@ final class ProgramCheck {
 
   private ProgramCheck() {}
 
-  /// @throws HalcyonException with `Invalid` that says what is wrong
+  /// @throws HalcyonException with `Invalid` if the program is malformed or exceeds a limit
   static ProgramCheck of(OneShotRequest request) {
     ProgramCheck check = new ProgramCheck();
     if (request.getStepsCount() == 0) {
@@ -35,8 +35,8 @@ final class ProgramCheck {
     return check;
   }
 
-  /// Returns the user's key at whose shard the program is decided: the first that a step writes or,
-  /// if none does, the first it names.
+  /// Returns the anchor as a user key: the first key that a step writes or, if none does, the first
+  /// key named.
   ByteString anchor() {
     ByteString anchor = firstWritten == null ? firstNamed : firstWritten;
     if (anchor == null) {
@@ -45,7 +45,8 @@ final class ProgramCheck {
     return anchor;
   }
 
-  /// Returns whether running it again could come to something else: it writes, or refuses.
+  /// Returns whether the program writes or may refuse, so that running it again could have another
+  /// outcome.
   boolean effects() {
     return effects;
   }
@@ -85,7 +86,7 @@ final class ProgramCheck {
         Statements.checkTtl(write.getPut().getTtlMillis());
       }
       case DELETE, INCREMENT -> {
-        // Nothing to look at.
+        // Nothing to validate.
       }
       case KIND_NOT_SET -> throw invalid("a write must be a put, a delete or an increment");
     }

@@ -23,11 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a program over what keys hold: says which keys it must know to go on, takes them, and
-/// comes to writes and results. Reads nothing itself and writes nothing.
+/// One evaluation of a program. It reports which keys it needs next, accepts their values, and
+/// produces writes and results. It does no I/O.
 ///
-/// What the steps of one list will need is asked for at once, before the first of them is run: one
-/// round of reads for the program, and one more for each branch that needs keys of its own.
+/// All keys that a list of steps needs are requested together, before its first step runs. A
+/// program therefore takes one round of reads, plus one for each branch that needs further keys.
 ///
 /// Not thread-safe.
 final class ProgramRun {
@@ -35,7 +35,7 @@ final class ProgramRun {
 
   private final boolean results;
   private final long nowMillis;
-  // Null values: known to be absent.
+  // A null value means that the key is known to be absent.
   private final Map<ByteString, @Nullable Cell> read = new HashMap<>();
   private final Map<ByteString, @Nullable Cell> written = new LinkedHashMap<>();
   private final Deque<Iterator<OneShotStep>> stack = new ArrayDeque<>();
@@ -43,8 +43,8 @@ final class ProgramRun {
   private Set<ByteString> missing;
   private int resultBytes;
 
-  /// @param results whether what the steps come to is wanted
-  /// @param nowMillis what times to live are counted from
+  /// @param results whether the results of the steps are returned
+  /// @param nowMillis the time from which TTLs are counted
   ProgramRun(List<OneShotStep> steps, boolean results, long nowMillis) {
     this.results = results;
     this.nowMillis = nowMillis;
@@ -68,7 +68,7 @@ final class ProgramRun {
         case REQUIRE -> need(step.getRequire().getConditionsList(), set, needed);
         case BRANCH -> need(step.getBranch().getConditionsList(), set, needed);
         case KIND_NOT_SET -> {
-          // Refused before.
+          // Already rejected by validation.
         }
       }
     }
@@ -85,20 +85,20 @@ final class ProgramRun {
     }
   }
 
-  /// Returns the users' keys that must be read before {@link #advance}.
+  /// Returns the user keys that must be read before {@link #advance}.
   Collection<ByteString> missing() {
     return missing;
   }
 
-  /// Takes what a key holds.
+  /// Supplies a key's value.
   void read(ByteString key, @Nullable Cell cell) {
     read.put(key, cell);
   }
 
-  /// Runs as far as what was read allows.
+  /// Runs as far as the values read so far allow.
   ///
-  /// @return whether it has ended; else there are keys {@link #missing}
-  /// @throws HalcyonException if a value does not allow a step; then the program has no effect
+  /// @return whether the program has finished; if not, some keys are {@link #missing}
+  /// @throws HalcyonException if a value is invalid for a step; the program then has no effect
   boolean advance() {
     missing = Set.of();
     while (missing.isEmpty()) {
@@ -218,7 +218,7 @@ final class ProgramRun {
           new Failure.Invalid(
               "the results exceed " + RESULT_BYTES_MAX + " bytes; get fewer keys at once"));
     }
-    // The own writes get the commit's timestamp when it is known.
+    // The program's own writes get the commit timestamp once it is known.
     result.setFound(
         KeyValue.newBuilder()
             .setKey(key)
@@ -233,13 +233,13 @@ final class ProgramRun {
     }
   }
 
-  /// Returns what the program came to, without its timestamp.
+  /// Returns the program's response, without its timestamp.
   OneShotResponse response() {
     return response.build();
   }
 
-  /// Returns what users' keys are to be set to, null to delete: of each key the last write, without
-  /// deletions of what is known to be absent.
+  /// Returns the last write of each user key; null deletes. Deletions of keys that are known to be
+  /// absent are omitted.
   Map<ByteString, @Nullable Cell> writes() {
     Map<ByteString, @Nullable Cell> writes = new LinkedHashMap<>();
     written.forEach((key, cell) -> {

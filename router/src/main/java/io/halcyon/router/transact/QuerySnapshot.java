@@ -32,11 +32,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction of an autocommit query (docs/internals/read-write-path.md#autocommit-queries).
-/// The session's thread sends the requests of a {@link SnapshotReader} itself. The first read that
-/// needs more, or the age of a second, starts a coordinator at the same snapshot, which does the
-/// rest.
+/// The session's thread sends the requests of a {@link SnapshotReader} itself. When a read needs
+/// more than that, or the query is a second old, a coordinator starts at the same snapshot and does
+/// the rest.
 ///
-/// Owned by the session's thread; {@link #cancel} and {@link #tick} are for any.
+/// Owned by the session's thread; any thread may call {@link #cancel} and {@link #tick}.
 final class QuerySnapshot implements ReadOnlySnapshot {
   private static final long UNCOORDINATED_MILLIS_MAX = 1_000;
 
@@ -69,7 +69,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     this.bornMillis = transactions.millis();
   }
 
-  /// Returns the session of SQL that has begun it; 0 for none.
+  /// Returns the id of the SQL session that began the query; 0 for none.
   int session() {
     return session;
   }
@@ -120,7 +120,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     return coordinated().scanAtShards(ranges, fragment);
   }
 
-  /// Returns null if the coordinator has to make the read.
+  /// Returns null if the coordinator must perform the read.
   private Answer.@Nullable Rows read(Statement statement) {
     if (coordinated != null || over) {
       return null;
@@ -141,13 +141,14 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private List<@Nullable Response> exchange(List<Effect.Send> sends) {
     Share share = OpenSession.shareOfThread();
     if (share != null) {
-      // Rows that a statement keeps beyond its next read are counted by its own budget.
+      // Rows that a statement retains beyond its next read are charged to the statement's own
+      // budget.
       share.reuse();
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     AtomicInteger open = new AtomicInteger(sends.size());
     List<Pending> calls = new ArrayList<>(sends.size());
-    // A cancel either finds this future or is found here.
+    // A concurrent cancel either sees this future, or its flag is seen by the check below.
     awaited = done;
     requireNotCancelled();
     for (Effect.Send send : sends) {
@@ -174,7 +175,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     return responses;
   }
 
-  /// One request of a round, which ends with its last response or its first failure.
+  /// One request of a round. The round ends with its last response or its first failure.
   private static final class Pending implements ShardCalls.Reply {
     private final AtomicInteger open;
     private final CompletableFuture<Boolean> done;
@@ -187,7 +188,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
       this.observer = observer;
     }
 
-    /// Asked on the session's thread, when the request is sent.
+    /// Called on the session's thread, when the request is sent.
     @Override
     public TraceSpan span() {
       return CurrentSpan.get();

@@ -10,15 +10,16 @@ import io.halcyon.proto.v1.OneShotResult;
 import io.halcyon.rpc.Failures;
 import io.halcyon.txn.record.Value;
 
-/// What is remembered with the commit of a program, for whoever repeats its request: its response,
-/// or the failure that it came to (a delayed copy must not succeed after that was told).
+/// Encodes the outcome that is stored with a program's commit, for retries of its request. The
+/// outcome is a response or a failure. A failure is stored because a delayed duplicate must not
+/// succeed after the client has seen it.
 ///
 /// Layout: `kind (1): 0 response, 1 failure | protobuf`. Stateless.
 final class Remembered {
   private static final byte RESPONSE = 0;
   private static final byte FAILURE = 1;
 
-  /// What a program came to.
+  /// The decoded outcome of a program.
   sealed interface Outcome {
     record Responded(OneShotResponse response) implements Outcome {}
 
@@ -59,7 +60,8 @@ final class Remembered {
     }
   }
 
-  /// A session may have committed under the same request id, with an answer of its own.
+  /// An interactive transaction may have committed under the same request id, with its own
+  /// response.
   private static Outcome foreign() {
     return new Outcome.Failed(
         new Failure.Invalid(

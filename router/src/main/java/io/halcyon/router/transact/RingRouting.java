@@ -14,13 +14,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where a transaction's keys are, by the router's newest map.
+/// Maps a transaction's keys to shards, using the router's newest shard map.
 ///
-/// Keys are looked up anew in each step. What is read in one statement is read by the map that was
-/// current when it began, and under that map's epoch: were the ring to move between two parts of
-/// one scan, keys could be missed without anybody noticing. So the shard refuses instead.
+/// Keys are looked up again in each step. All reads of one command use the map that was current
+/// when the command began, and carry that map's epoch. If the ring changed between two parts of one
+/// scan, keys could be missed silently, so the shard rejects the old epoch instead.
 ///
-/// Of a span that was said to be {@link #colocated}, and of any part of it, one shard is asked.
+/// A span that is declared {@link #colocated}, and any part of it, maps to one shard.
 ///
 /// Owned by the transaction's strand.
 final class RingRouting implements Routing {
@@ -43,12 +43,12 @@ final class RingRouting implements Routing {
     this.ofStep = ofStatement;
   }
 
-  /// A step begins: all that it sends is of one map.
+  /// Starts a coordinator step. All requests of the step use the same map.
   void step() {
     ofStep = view.current();
   }
 
-  /// A statement begins.
+  /// Starts a command, and fixes the map for its reads.
   void statement() {
     ofStatement = view.current();
     ofStep = ofStatement;
@@ -79,8 +79,8 @@ final class RingRouting implements Routing {
     return end == null || (last != null && last.compareTo(end) <= 0);
   }
 
-  /// All keys that there may be in a span have one token. Of those that were said first, all shards
-  /// may be asked again if there are too many.
+  /// Declares that all possible keys in a span have one token. If too many spans are declared, the
+  /// earlier ones are dropped and map to all shards again.
   void colocated(Span span, long token) {
     if (colocated.size() >= COLOCATED_MAX) {
       colocated.clear();
@@ -93,16 +93,16 @@ final class RingRouting implements Routing {
     return reads(request) ? ofStatement.epoch() : ofStep.epoch();
   }
 
-  /// A shard has refused a request because it does not own what is asked for. If the ring has moved
-  /// under what the statement reads, that is read anew by the newest map.
+  /// Handles a `NotOwner` response. If the ring has changed under the command's reads, they are
+  /// repeated with the newest map.
   void refused(Request request) {
     if (reads(request) || request instanceof Request.CommitOnePhase) {
       ofStatement = view.current();
     }
   }
 
-  /// Says that the keys are SQL's, whose rows do not expire. Any thread, before the first
-  /// statement.
+  /// Declares that the keys belong to SQL, whose rows do not expire. Callable from any thread,
+  /// before the first command.
   void ofSql() {
     ofSql = true;
   }

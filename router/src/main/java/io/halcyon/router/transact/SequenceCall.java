@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Asks a leader for values of a sequence, and repeats the request until it is answered. Blocks the
+/// Requests sequence values from a shard's leader, and retries until it responds. Blocks the
 /// calling thread.
 final class SequenceCall {
   /// As long as a transaction waits for a shard.
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
-  /// A request that nobody waits for any more is repeated for no longer.
+  /// The length of one round of retries. A request whose caller has left is retried for at most
+  /// this long.
   private static final Duration ROUND = Duration.ofMillis(500);
 
   private final Transactions transactions;
@@ -42,7 +43,7 @@ final class SequenceCall {
     this.deadlineNanos = transactions.nanos() + WAIT_MAX.toNanos();
   }
 
-  /// Returns the state before the values were taken.
+  /// Returns the sequence's state before the values were allocated.
   SequenceState run() {
     Request request = newRequest();
     while (transactions.nanos() - deadlineNanos < 0) {
@@ -65,7 +66,7 @@ final class SequenceCall {
     return new Request.NextValues(new TxnRef(id, key), progression, count);
   }
 
-  /// Returns nothing if a round has passed without an answer.
+  /// Returns empty if a round ends without a response.
   private Optional<Response> ask(Request request) {
     CompletableFuture<Optional<Response>> answer = new CompletableFuture<>();
     LockWaitMeter waits = new LockWaitMeter();
@@ -88,7 +89,8 @@ final class SequenceCall {
             if (AnchorCall.isTransient(failure) && transactions.nanos() - roundEndNanos >= 0) {
               answer.complete(Optional.empty());
             } else {
-              // Values that may have been taken are a gap; the caller's outcome is not in doubt.
+              // Values that may have been allocated only leave a gap, so the caller's outcome is
+              // not ambiguous.
               answer.completeExceptionally(
                   new HalcyonException(
                       failure instanceof Failure.Ambiguous(String why)

@@ -3,14 +3,14 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.TxnResponse;
 
-/// The client's end of a session. Called by the session's strand only.
+/// The response stream of a transaction session. Called only on the session's strand.
 public interface SessionSink {
   void send(TxnResponse response);
 
-  /// Lets one more request come.
+  /// Lets the client send one more request.
   void more();
 
-  /// Ends the session: all is said.
+  /// Completes the stream normally, after all responses are sent.
   void complete();
 
   void end(Failure failure);

@@ -32,14 +32,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction of a session: turns its requests into statements, and the answers into
-/// responses. Owned by the session's strand.
+/// The transaction of a key-value session. It converts requests into coordinator commands, and
+/// their results into responses. Owned by the session's strand.
 final class SessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
   private static final Failure GIVEN_UP = ended("the transaction is rolled back");
   private static final int WRITE_BYTES = 64;
 
-  /// A write that will expire: when it does is counted from the commit.
+  /// A buffered write with a TTL, which counts from the commit.
   private record Expiring(Value buffered, long ttlMillis) {}
 
   private final Transactions transactions;
@@ -50,7 +50,7 @@ final class SessionTransaction {
   private final Set<Fence> fences = new HashSet<>();
   private int savepoints;
   private boolean lost;
-  // Why statements are answered with nothing else any more; null as long as it goes on.
+  // The failure returned for all further requests; null while the transaction is open.
   private @Nullable Failure over;
 
   private SessionTransaction(Transactions transactions, TransactionDriver driver, long role) {
@@ -60,8 +60,8 @@ final class SessionTransaction {
     this.coordinator = driver.coordinator();
   }
 
-  /// @param role that its request id is bound to
-  /// @throws HalcyonException if the request is wrong or refused
+  /// @param role the role that its request id is bound to
+  /// @throws HalcyonException if the request is invalid or not admitted
   static SessionTransaction begin(
       Transactions transactions, Strand strand, TxnBegin begin, String client, long role) {
     Beginning beginning = Beginning.of(begin, transactions, client);
@@ -71,12 +71,12 @@ final class SessionTransaction {
     return new SessionTransaction(transactions, driver, role);
   }
 
-  /// Returns why it is over; null as long as it goes on.
+  /// Returns why the transaction has ended; null while it is open.
   @Nullable Failure over() {
     return over == null ? driver.ended() : over;
   }
 
-  /// Returns whether another one may begin in its place.
+  /// Returns whether the session may begin another transaction.
   boolean finished() {
     return over() != null || coordinator.over();
   }
@@ -89,13 +89,14 @@ final class SessionTransaction {
     return TxnResponse.newBuilder().setBegun(begun.setAnchor(anchor()));
   }
 
-  /// Returns the user's key at which it will be decided; empty while that is open.
+  /// Returns the anchor as a user key; empty until it is chosen.
   ByteString anchor() {
     TxnRef txn = coordinator.ref();
     return txn == null ? ByteString.EMPTY : Answers.user(txn.anchor());
   }
 
-  /// Rolls it back, whatever is under way; but a commit only if it has to wait for a lock.
+  /// Rolls the transaction back, even during a command. A commit in progress is rolled back only if
+  /// it has to wait for a lock.
   void giveUp() {
     if (coordinator.committing()) {
       driver.desert(GIVEN_UP);
@@ -104,9 +105,9 @@ final class SessionTransaction {
     }
   }
 
-  /// Serves a request other than a begin; none may be under way.
+  /// Serves a request other than a begin. No other request may be in progress.
   ///
-  /// @throws HalcyonException if it is wrong; then it had no effect
+  /// @throws HalcyonException if the request is invalid; it then had no effect
   void serve(TxnRequest request, LeaseStatements leases, Consumer<TxnResponse.Builder> reply) {
     Failure why = over();
     if (why != null) {
@@ -169,7 +170,7 @@ final class SessionTransaction {
     }
   }
 
-  /// Serves a request that takes several statements, on a thread of its own. Its failure ends the
+  /// Serves a request that needs several commands, on its own thread. Its failure ends the
   /// transaction, which must not commit without it.
   private void blocking(Consumer<BlockingTransaction> work, Consumer<TxnResponse.Builder> reply) {
     if (driver.origin().readOnly() || driver.origin().isolation() != Isolation.SERIALIZABLE) {
@@ -185,7 +186,7 @@ final class SessionTransaction {
         });
   }
 
-  /// Returns what makes the response on the strand.
+  /// Returns a supplier of the response, which must be called on the strand.
   private Supplier<TxnResponse.Builder> perform(
       Consumer<BlockingTransaction> work, BlockingTransaction txn) {
     try {
@@ -239,15 +240,16 @@ final class SessionTransaction {
     return ttlMillis == 0 ? 0 : transactions.clock().millis() + ttlMillis;
   }
 
-  /// A client that has paused since its fence could commit at its old snapshot, before the lock was
-  /// lost. That would be serializable, but a holder expects to be refused.
+  /// Checks the fences again before the commit. A client that has paused since its fence could
+  /// otherwise commit at its old snapshot, before the lock was lost. That would be serializable,
+  /// but a former holder expects to be refused.
   private void commitIfHolder(
       TxnCommit commit, LeaseStatements leases, Consumer<TxnResponse.Builder> reply) {
     if (fences.isEmpty()) {
       commit(commit, reply);
       return;
     }
-    var _ = Statements.answer(commit.getAnswer()); // refused here, where throwing answers
+    var _ = Statements.answer(commit.getAnswer()); // validate now, while an exception still becomes a response
     List<Fence> held = List.copyOf(fences);
     blocking(
         _ -> held.forEach(leases::checkNow),
@@ -275,7 +277,7 @@ final class SessionTransaction {
         told -> committed(told, binding, unseen));
   }
 
-  /// What has committed under the request id may be another request, and then this one has not.
+  /// Another request may have committed under the same request id, in which case this one has not.
   private TxnResponse.Builder committed(Answer told, RequestBinding binding, boolean unseen) {
     Failure mismatch =
         told instanceof Answer.Committed committed
@@ -288,7 +290,8 @@ final class SessionTransaction {
     return Answers.failed(mismatch, false);
   }
 
-  /// What expires does so counted from the commit, however long ago it was buffered.
+  /// Recomputes the expiry times, so that TTLs count from the commit and not from when the write
+  /// was buffered.
   private void renewExpiry() {
     expiring.forEach((key, write) -> {
       var now = coordinator.written(key);

@@ -16,10 +16,10 @@ import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests of the transaction protocol to the leaders of shards. The dispatcher looks for
-/// the leader; who asked decides what to do when that takes too long. Thread-safe; never blocks.
+/// Sends requests of the transaction protocol to shard leaders. The dispatcher finds the leader;
+/// the caller decides what to do if that times out. Thread-safe; never blocks.
 final class ShardCalls {
-  /// Takes what comes of a request: one call, on an event loop or at once.
+  /// The callback for a request's result. Called once, on an event loop or synchronously.
   interface Reply {
     /// Returns the span of the request.
     default TraceSpan span() {
@@ -31,7 +31,7 @@ final class ShardCalls {
     /// Called just before {@link #answered}, with the time that the request spent in lock queues.
     default void waitedForLocks(long millis) {}
 
-    /// Whether it was evaluated is not known, except for kinds that say it was not.
+    /// The request may have been evaluated, unless the kind of failure rules that out.
     void failed(Failure failure);
   }
 
@@ -49,7 +49,7 @@ final class ShardCalls {
     send(shard, epoch, request, reply, null, 0);
   }
 
-  /// @param share holds the room for rows that are answered
+  /// @param share the memory reservation for returned rows
   /// @param staleMillis see {@link Origin}; if positive, a read goes to the nearest replica first
   void send(
       ShardId shard,

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns SQL's reads into statements of a transaction, and their answers back. Stateless.
+/// Converts SQL reads into transaction commands, and their results back. Stateless.
 final class SqlReads {
   private SqlReads() {}
 
@@ -38,7 +38,7 @@ final class SqlReads {
     return values;
   }
 
-  /// Asks for one row more than is wanted, which tells whether there are more.
+  /// Requests one extra row to detect whether there are more.
   static Statement.Scan scan(ScanRequest request, boolean validated) {
     Span span = new Span(new Key(request.start()), new Key(request.end()));
     return new Statement.Scan(

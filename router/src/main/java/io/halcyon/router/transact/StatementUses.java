@@ -13,17 +13,17 @@ import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.Objects;
 
-/// What transactions do with keys, for whoever judges that. Each method throws {@link
-/// io.halcyon.core.failure.HalcyonException} with `Invalid` for what could not be said. Stateless.
+/// Lists the key accesses of transaction requests, for authorization. Each method throws {@link
+/// io.halcyon.core.failure.HalcyonException} with `Invalid` for a malformed request. Stateless.
 final class StatementUses {
   private StatementUses() {}
 
-  /// Returns what a request of a session does.
+  /// Returns the accesses of a session's request.
   static List<KeyUse> of(TxnRequest request) {
     KeyUses uses = new KeyUses();
     switch (request.getKindCase()) {
-      // Where a transaction is decided is a key that it writes; what is remembered there may be
-      // told.
+      // The anchor counts as a written key, because the outcome stored there may be returned to the
+      // client.
       case BEGIN -> {
         ByteString anchor = request.getBegin().getAnchor();
         if (!anchor.isEmpty()) {
@@ -51,7 +51,7 @@ final class StatementUses {
     }
   }
 
-  /// A lock keeps writers away, and tells the values.
+  /// A lock blocks writers and returns the values, so it counts as a write and a read.
   private static void locked(TxnLockKeys lock, KeyUses uses) {
     for (ByteString key : lock.getKeysList()) {
       ByteString stored = UserKeys.stored(key);
@@ -60,7 +60,7 @@ final class StatementUses {
     }
   }
 
-  /// Returns what a program does, whichever branches it takes.
+  /// Returns the accesses of all branches of a program.
   static List<KeyUse> of(List<OneShotStep> steps) {
     KeyUses uses = new KeyUses();
     add(steps, uses);
@@ -79,7 +79,7 @@ final class StatementUses {
         }
         case REQUIRE -> conditions(step.getRequire().getConditionsList(), uses);
         case KIND_NOT_SET -> {
-          // Refused whoever asks.
+          // Rejected for every caller.
         }
       }
     }

@@ -19,13 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements of what clients say, checked against the limits of the public API. Each method throws
-/// {@link HalcyonException} with `Invalid` that names the limit. Stateless.
+/// Converts client requests into transaction commands, and validates them against the limits of the
+/// public API. Each method throws {@link HalcyonException} with an `Invalid` that names the limit.
+/// Stateless.
 final class Statements {
-  /// Longest answer that is remembered with a commit.
+  /// The maximum size of the response that is stored with a commit.
   static final int ANSWER_BYTES_MAX = 64 << 10;
 
-  /// Most bytes of keys and values that one statement returns.
+  /// The maximum bytes of keys and values that one command returns.
   static final int READ_BYTES_MAX = 4 << 20;
 
   private static final int GET_KEYS_MAX = 10_000;
@@ -114,7 +115,7 @@ final class Statements {
     return users.stream().map(Statements::key).toList();
   }
 
-  /// Returns how many rows a scan is to return at most.
+  /// Returns the maximum number of rows that a scan may return.
   static int limit(TxnScan scan) {
     int limit = scan.getLimit();
     if (limit < 0 || limit > SCAN_LIMIT_MAX) {
@@ -130,10 +131,10 @@ final class Statements {
     return start.compareTo(end) >= 0 ? null : new Span(start, end);
   }
 
-  /// One row more than wanted tells whether there are more.
+  /// Requests one extra row to detect whether there are more.
   static Statement scan(TxnScan scan, int limit) {
     Span range = range(scan);
-    // An empty range shows nothing, but it has a snapshot like any other.
+    // An empty range returns no rows, but takes a snapshot like any other read.
     return range == null
         ? new Statement.Get(List.of())
         : new Statement.Scan(range, limit + 1, scan.getReverse(), READ_BYTES_MAX);

@@ -49,12 +49,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction of SQL: turns what it does into statements of a coordinator, and waits for their
-/// answers (see {@link Asker}). Owned by the session's thread; {@link #cancel} by anyone.
+/// An SQL transaction on the cluster. It converts storage operations into coordinator commands and
+/// waits for their results (see {@link Asker}). Owned by the session's thread; any thread may call
+/// {@link #cancel}.
 final class StoredTransaction implements StorageTransaction {
   private static final int WRITE_BYTES = 64;
 
-  /// When the router's buffers are full, one part of so many of the usual amount is worth a spill.
+  /// When the router's write buffers are full, a transaction spills early if it has buffered more
+  /// than the spill threshold divided by this.
   private static final int EARLY_SPILL_PART = 32;
 
   private final PhysicalClock clock;
@@ -74,7 +76,7 @@ final class StoredTransaction implements StorageTransaction {
   private volatile @Nullable RunningScan atShards;
   private @Nullable TrafficMeter meter;
 
-  /// @param shares tells the owning thread what holds the room for the rows that it reads next
+  /// @param shares supplies, on the owning thread, the memory reservation for the next rows read
   StoredTransaction(
       Transactions transactions,
       TransactionDriver driver,
@@ -90,7 +92,7 @@ final class StoredTransaction implements StorageTransaction {
     this.coordinator = driver.coordinator();
   }
 
-  /// Says which snapshot its coordinator was given, before the first read.
+  /// Sets the snapshot that the coordinator was started with. Called before the first read.
   void beganAt(long timestamp) {
     readTimestamp = timestamp;
   }
@@ -144,7 +146,7 @@ final class StoredTransaction implements StorageTransaction {
     return before;
   }
 
-  /// Returns null if the values are too many bytes for one statement.
+  /// Returns null if the values are too large for one command.
   private @Nullable List<byte @Nullable []> get(
       List<byte[]> keys, Validation validation, @Nullable RowHint hint) {
     Answer answer = asker.ask(SqlReads.get(keys, validation, hint));
@@ -152,7 +154,7 @@ final class StoredTransaction implements StorageTransaction {
       return null;
     }
     Answer.Rows rows = expect(answer, Answer.Rows.class);
-    // Under READ COMMITTED, a statement on held rows takes no snapshot.
+    // Under READ COMMITTED, a command that is served from cached rows takes no snapshot.
     readTimestamp = rows.readAt() == 0 ? readTimestamp : rows.readAt();
     return SqlReads.values(rows);
   }
@@ -194,7 +196,7 @@ final class StoredTransaction implements StorageTransaction {
     return parts(request.ranges(), spans, answer);
   }
 
-  /// Returns what was answered by range: rows and what is left are in the order of these.
+  /// Splits a result by range. Its rows and its unread spans are in the order of the ranges.
   private static List<RangePart> parts(
       List<KeyRange> ranges, List<Span> spans, Answer.Rows answer) {
     List<RangePart> parts = new ArrayList<>(ranges.size());
@@ -262,7 +264,7 @@ final class StoredTransaction implements StorageTransaction {
     }
     Span span = new Span(new Key(start), new Key(end));
     colocated(span, range.part());
-    // Every shard takes note that the range was read; from then on nothing is written there at or
+    // Every shard records the range in its timestamp cache, so no later write lands there at or
     // below the snapshot.
     Answer.Rows rows =
         expect(
@@ -349,9 +351,9 @@ final class StoredTransaction implements StorageTransaction {
     return new Statement.Lock(Lists.map(keys, Key::new), mode(strength), policy, existingOnly);
   }
 
-  /// Returns null if the values are too many bytes for one statement.
+  /// Returns null if the values are too large for one command.
   ///
-  /// @param changed takes the keys that are absent, or newer than the snapshot
+  /// @param changed receives the keys that are absent, or newer than the snapshot
   private @Nullable List<byte @Nullable []> lock(
       Statement.Lock lock, Set<Key> skipped, Set<Key> changed) {
     List<Key> keys = lock.keys();
@@ -452,7 +454,8 @@ final class StoredTransaction implements StorageTransaction {
     }
     int length = value == null ? 0 : value.bytes().length;
     if (length > StoredKey.VALUE_BYTES_MAX) {
-      // A shard would refuse the commit, which cannot be given up once it has been asked for.
+      // Check now: a shard would reject the commit, which cannot be abandoned once it has been
+      // sent.
       throw new SqlError(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "object is too big to be stored: size %d, maximum size %d"

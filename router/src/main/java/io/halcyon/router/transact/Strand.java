@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks one after another: on the calling thread if nothing else is running, so that a lone
-/// transaction never waits for another thread; else on the thread that is at it, after what is
-/// queued. A task that a task hands over runs after it, never within it.
+/// A serial executor. If it is idle, a task runs on the calling thread, so an uncontended
+/// transaction never waits for another thread. Otherwise the task is queued for the thread that is
+/// already running tasks. A task submitted by another task runs after it, never nested inside it.
 ///
-/// Its queue is bounded by its users: a task for each answer under way and each request admitted.
+/// Its users bound the queue: one task for each in-flight response and each admitted request.
 /// Thread-safe; never blocks.
 final class Strand {
   private static final Logger log = LoggerFactory.getLogger(Strand.class);
@@ -28,8 +28,8 @@ final class Strand {
 
   private volatile @Nullable Executor workers;
 
-  /// Says where tasks run that an event loop would run otherwise: those of a large transaction take
-  /// long, or wait for the disk.
+  /// Sets the executor for tasks that would otherwise run on an event loop. The tasks of a large
+  /// transaction are slow or wait for the disk.
   ///
   /// @param to starts virtual threads; null to use the calling thread again
   void offload(@Nullable Executor to) {
@@ -47,9 +47,9 @@ final class Strand {
     drain(task);
   }
 
-  /// Runs a task on the calling thread if nothing else is running.
+  /// Runs a task on the calling thread if the strand is idle.
   ///
-  /// @return what the task returns; false if it was not run
+  /// @return the task's result; false if it was not run
   boolean tryRun(BooleanSupplier task) {
     synchronized (lock) {
       if (running) {

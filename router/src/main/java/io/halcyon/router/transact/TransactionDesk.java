@@ -33,18 +33,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What is asked about transactions from outside of them: what became of a request, which are under
-/// way here, what one of them is at, and that it be ended. A transaction of another router is asked
-/// about at its anchor.
+/// Serves requests about transactions from outside them: a request's outcome, the list of open
+/// transactions, one transaction's state, and aborts. For a transaction of another router, the
+/// request goes to its anchor.
 ///
-/// Thread-safe; never blocks. Answers come on an event loop or at once.
+/// Thread-safe; never blocks. Callbacks run on an event loop or synchronously.
 public final class TransactionDesk {
   private final Transactions transactions;
   private final Supplier<String> routerAddress;
   private final Function<byte[], String> keys;
 
   /// @param routerAddress `host:port` of this router
-  /// @param keys names a key of SQL, without blocking
+  /// @param keys renders an SQL key; must not block
   public TransactionDesk(
       Transactions transactions, Supplier<String> routerAddress, Function<byte[], String> keys) {
     this.keys = keys;
@@ -52,18 +52,18 @@ public final class TransactionDesk {
     this.routerAddress = routerAddress;
   }
 
-  /// Takes an answer.
+  /// The callback for a result.
   public interface Reply<R> {
     void answered(R response);
 
     void failed(Failure failure);
   }
 
-  /// Tells what became of a request.
+  /// Looks up the outcome of a request.
   ///
-  /// @param millis how long that may take; 0 if the client has not said
-  /// @param guard judges whether the client may write where the request was decided, as he must
-  ///   have done: he is told what is remembered there
+  /// @param millis the timeout; 0 if the client set none
+  /// @param guard checks that the client may write the anchor, as the original request must have,
+  ///     because the stored response is returned
   public void status(
       TxnStatusRequest request, long millis, KeyGuard guard, Reply<TxnStatusResponse> reply) {
     RequestId id;
@@ -117,23 +117,23 @@ public final class TransactionDesk {
     }
   }
 
-  /// Tells of all transactions of this router.
+  /// Describes all transactions of this router.
   public CompletableFuture<List<TxnInfo>> all() {
     return TransactionViews.of(transactions.all(), routerAddress.get(), keys);
   }
 
-  /// Tells of the row locks of this router's transactions.
+  /// Reports the row locks of this router's transactions.
   public CompletableFuture<List<TxnLocks>> rowLocks() {
     return RowLockReport.of(transactions);
   }
 
-  /// Tells of the transaction of a name if it is this router's, and else of none.
+  /// Describes the named transaction if this router coordinates it; otherwise the list is empty.
   public CompletableFuture<List<TxnInfo>> own(String name) {
     TransactionDriver own = find(name);
     return TransactionViews.of(own == null ? List.of() : List.of(own), routerAddress.get(), keys);
   }
 
-  /// Returns whether the transaction of a name is this router's.
+  /// Returns whether this router coordinates the named transaction.
   public boolean coordinates(String name) {
     return find(name) != null;
   }
@@ -146,7 +146,7 @@ public final class TransactionDesk {
     return owner == null ? null : transactions.find(owner);
   }
 
-  /// Tells what the anchor of a transaction knows of it.
+  /// Looks up a transaction's state at its anchor.
   public void get(String name, long millis, Reply<GetTransactionResponse> reply) {
     TransactionNames.Named named = named(name, reply);
     if (named == null) {
@@ -188,7 +188,7 @@ public final class TransactionDesk {
     return info.build();
   }
 
-  /// Ends a transaction.
+  /// Aborts a transaction.
   public void abort(String name, long millis, Reply<AbortTransactionResponse> reply) {
     TransactionDriver own = find(name);
     if (own != null) {
@@ -212,7 +212,7 @@ public final class TransactionDesk {
     Failure why =
         new Failure.TxnEnded(Failure.EndCause.OPERATOR, "the transaction was ended by an operator");
     if (txn != null) {
-      // On record first: a copy of its commit may be under way.
+      // Record the abort at the anchor first, because a commit request may be in flight.
       abortAt(
           txn,
           millis,

@@ -20,35 +20,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One transaction at this router: drives its coordinator, from its begin until its last intent is
-/// resolved, also when nobody waits for it any more.
+/// Drives one transaction's coordinator, from its begin until its last intent is resolved, even
+/// after the client has left.
 ///
-/// | what comes of a request | the coordinator is told |
+/// | a request ends with | the coordinator's input |
 /// |---|---|
-/// | an answer | `Answered` |
-/// | no leader, no answer, overload, a leader without its lease | `Undelivered`: it asks again |
-/// | `NotOwner` | `Undelivered`: it asks the key's owner by then, and reads anew what was read in part |
-/// | a refusal that lasts (`Invalid`, `OutOfRange`, ...), or no room for its rows for a minute | the statement is given up; else `Undelivered`, a second later |
+/// | a response | `Answered` |
+/// | no leader, no response, overload, a leader without its lease | `Undelivered`: it retries |
+/// | `NotOwner` | `Undelivered`: it retries at the key's new owner, and repeats partly completed reads |
+/// | a permanent failure (`Invalid`, `OutOfRange`, ...), or no memory for its rows for a minute | the command in progress is abandoned; for other requests `Undelivered`, a second later |
 ///
-/// A statement that is given up ends the transaction, without effect; a commit that has asked for a
-/// decision is only given up while it waits for a lock.
+/// Abandoning a command rolls the transaction back. A commit that has requested a decision is
+/// abandoned only while it waits for a lock.
 ///
-/// Owned by its strand: everything but {@link #strand} is called on it.
+/// Owned by its strand: every method except {@link #strand} is called on it.
 final class TransactionDriver {
   private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
 
   /// With more writes and locks than this, a step is too long for an event loop.
   private static final int LOOP_KEYS_MAX = 4_096;
 
-  /// Hears how a statement ends; called once, on the strand.
+  /// The callback for a command's result. Called once, on the strand.
   interface Hearer {
     void answered(Answer answer);
 
-    /// The transaction was ended without effect, not by its coordinator.
+    /// The transaction was rolled back from outside its coordinator.
     void refused(Failure failure);
   }
 
-  /// For statements that nobody waits for.
+  /// A callback that ignores the result.
   static final Hearer NOBODY =
       new Hearer() {
         @Override
@@ -74,9 +74,9 @@ final class TransactionDriver {
   private @Nullable Hearer waiting;
   // Why the transaction was ended from outside.
   private @Nullable Failure ended;
-  // Why nobody waits for the commit under way.
+  // Why the client no longer waits for the commit in progress.
   private @Nullable Failure deserted;
-  // Why nobody will say another statement.
+  // Why the owner will submit no more commands.
   private @Nullable Failure abandoned;
   private boolean gone;
   private volatile boolean nameless;
@@ -131,12 +131,13 @@ final class TransactionDriver {
     return waiting != null;
   }
 
-  /// Returns why it was ended from outside; null if it was not.
+  /// Returns why the transaction was ended from outside; null if it was not.
   @Nullable Failure ended() {
     return ended;
   }
 
-  /// Says a statement; none may be under way. The hearer may be called before this returns.
+  /// Submits a command. No other command may be in progress. The callback may run before this
+  /// method returns.
   void say(Statement statement, Hearer hearer) {
     if (waiting != null) {
       throw new IllegalStateException("a statement is in progress");
@@ -177,8 +178,8 @@ final class TransactionDriver {
     input(new Input.Said(statement));
   }
 
-  /// Says that no client knows the request's name, so that its lifetime may begin late. Any thread,
-  /// before the first statement.
+  /// Declares that no client knows the request id, so that the id can be replaced and the lifetime
+  /// can start later. Callable from any thread, before the first command.
   void nameless() {
     nameless = true;
   }
@@ -188,40 +189,41 @@ final class TransactionDriver {
     routing.ofSql();
   }
 
-  /// Has its requests counted for a session. Any thread, before the first statement.
+  /// Sets the session's counter of shard requests. Callable from any thread, before the first
+  /// command.
   void countIn(@Nullable FanOut counter) {
     fanOut = counter;
   }
 
-  /// Has reads and locks counted from now on.
+  /// Sets the meter that counts later read and lock requests.
   void meter(TrafficMeter by) {
     meter = by;
   }
 
-  /// Has large rows take their room by a share from now on; null for none.
+  /// Sets the memory reservation for later large responses; null for none.
   void readInto(@Nullable Share by) {
     share = by;
   }
 
-  /// Traces its requests under a span from now on.
+  /// Sets the parent span of later requests.
   void traceIn(TraceSpan parent) {
     span = parent;
   }
 
-  /// The same for a span that ends with the transaction.
+  /// Like {@link #traceIn}, for a span that ends with the transaction.
   void traceAs(TraceSpan own) {
     span = own;
     ownsSpan = true;
   }
 
-  /// All keys that there may be in a span have one token.
+  /// Declares that all possible keys in a span have one token.
   void colocated(Span span, long token) {
     routing.colocated(span, token);
   }
 
-  /// Reserves room for a write that is about to be said.
+  /// Reserves write buffer memory for a write that is about to be submitted.
   ///
-  /// @return why there is none, else null
+  /// @return null on success, otherwise the failure
   @Nullable Failure reserve(long bytes) {
     Failure full = transactions.reserve(bytes);
     if (full == null) {
@@ -238,8 +240,8 @@ final class TransactionDriver {
     }
   }
 
-  /// Returns the transaction's temporary files; null if it is gone, or the router has no space for
-  /// any. Later tasks of the strand run where they may wait for the disk.
+  /// Returns the transaction's temporary files; null if it has finished, or the router has no spill
+  /// space. Later tasks of the strand run on threads that may wait for the disk.
   @Nullable SpillFiles files() {
     LargeTransactions large = transactions.large();
     if (files == null && large != null && large.space().exists() && !gone) {
@@ -249,9 +251,10 @@ final class TransactionDriver {
     return files;
   }
 
-  /// Moves the buffered writes to its [#files], and frees their room.
+  /// Moves the buffered writes to the [#files], and releases their memory.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes stay then
+  /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes then stay
+  ///     buffered
   void spill() {
     SpillFiles store = files;
     if (store == null || gone || coordinator.over()) {
@@ -265,10 +268,11 @@ final class TransactionDriver {
     }
   }
 
-  /// Ends the transaction without effect; the statement under way is answered with `why`. What may
-  /// have committed is only [deserted][#desert], and what is over already goes on.
+  /// Rolls the transaction back, and fails the command in progress with `why`. A transaction that
+  /// may have committed is only [detached][#desert] from its client. One that has already ended
+  /// continues its cleanup.
   ///
-  /// @return false if it goes on
+  /// @return whether this call rolled it back
   boolean end(Failure why) {
     if (gone || coordinator.over()) {
       return false;
@@ -286,14 +290,15 @@ final class TransactionDriver {
   }
 
   /// Ends the transaction for an owner that will not use it again. A commit that may have happened
-  /// goes on, and if it is refused the transaction is rolled back: nobody would restart it.
+  /// continues. If that commit is refused, the transaction is rolled back, because no owner would
+  /// restart it.
   void abandon(Failure why) {
     abandoned = why;
     var _ = end(why);
   }
 
-  /// Lets the commit under way go on as long as it need not wait for a lock. If it must, the
-  /// transaction ends without effect, and the commit is answered with `why`.
+  /// Lets the commit in progress continue unless it has to wait for a lock. In that case the
+  /// transaction is rolled back, and the commit fails with `why`.
   void desert(Failure why) {
     if (!gone && coordinator.committing()) {
       deserted = why;
@@ -309,7 +314,8 @@ final class TransactionDriver {
         transactions
             .oldReads()
             .open(coordinator.oldestSnapshot(), () -> TransactionViews.describe(this));
-        // A nameless transaction gets a new request when it is engaged.
+        // A transaction whose request id is internal gets a new one when it first locks, commits or
+        // writes much.
         if (coordinator.engaged() || !(nameless || coordinator.aged() || origin.readOnly())) {
           transactions.protect(this);
         }
@@ -409,11 +415,11 @@ final class TransactionDriver {
     if (failure instanceof Failure.NotOwner) {
       if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
           && !transactions.view().current().ringShards().contains(send.shard().value())) {
-        // The shard has ended, and its locks with it.
+        // The shard no longer exists, and neither do its locks.
         input(new Input.Answered(send.call(), new Response.Done()));
         return;
       }
-      // A call that was given up must not change the ring under those that were made since.
+      // An abandoned call must not change the map that later calls use.
       if (coordinator.awaits(send.call())) {
         routing.refused(send.request());
       }
@@ -441,7 +447,8 @@ final class TransactionDriver {
     }
   }
 
-  /// Returns whether a call has waited for room in vain, rather than been left by its statement.
+  /// Returns whether a call timed out waiting for memory, as opposed to being abandoned by its
+  /// command.
   private boolean lacksRoom(Failure failure) {
     return failure instanceof Failure.Overloaded full
         && full.answerBytes() > 0
@@ -473,7 +480,7 @@ final class TransactionDriver {
     };
   }
 
-  /// Returns whether a request is of the statement under way, rather than of the background.
+  /// Returns whether a request belongs to the command in progress, rather than to background work.
   private boolean inStatement(Request request) {
     return switch (request) {
       case Request.Read _, Request.Lock _, Request.Prepare _, Request.Refresh _, Request.Push _ ->
@@ -515,7 +522,8 @@ final class TransactionDriver {
     }
   }
 
-  /// A bug, here or at a shard: whoever meets what is left of the transaction ends it.
+  /// Handles a bug here or on a shard. Transactions that encounter the remaining intents and locks
+  /// clean them up.
   private void broken(Throwable cause) {
     log.atError().addKeyValue("txn", coordinator.id()).setCause(cause).log("transaction broken");
     boolean mayCommit = coordinator.committing();

@@ -2,7 +2,7 @@ package io.halcyon.router.transact;
 
 import io.halcyon.txn.coordinator.Conflict;
 
-/// What transactions tell their metrics. Called by many threads.
+/// The events that transactions report to their metrics. Called by many threads.
 public interface TransactionEvents {
   /// How a transaction ended.
   enum End {
@@ -16,11 +16,11 @@ public interface TransactionEvents {
 
   /// The parts of a commit that are timed.
   enum Phase {
-    /// From the first prepare until all shards have answered and what was read is refreshed.
+    /// From the first prepare until all shards have responded and the reads are refreshed.
     PREPARE,
-    /// The decision, or the commit in one phase: its entry, and the wait for the floor.
+    /// The decision, or the one-phase commit: its log entry, and the wait for the floor.
     DECISION,
-    /// From the answer until all intents are versions.
+    /// From the response to the client until all intents are resolved.
     RESOLVE
   }
 
@@ -28,7 +28,7 @@ public interface TransactionEvents {
 
   void restarted(Conflict.Kind cause);
 
-  /// A lock that was waited for was had, or not.
+  /// A lock wait has ended, whether or not the lock was granted.
   void lockWaited(long nanos);
 
   void phase(Phase phase, long nanos);

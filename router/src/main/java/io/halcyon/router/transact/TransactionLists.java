@@ -18,16 +18,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What is made of the transactions that routers have told of. Stateless.
+/// Filters, pages and analyzes the transaction lists that routers report. Stateless.
 public final class TransactionLists {
   private static final int PAGE_DEFAULT = 1_000;
   private static final int PAGE_MAX = 10_000;
 
   private TransactionLists() {}
 
-  /// Returns the page that is asked for, the oldest first.
+  /// Returns the requested page, the oldest transaction first.
   ///
-  /// @throws HalcyonException `Invalid` if the request is
+  /// @throws HalcyonException with `Invalid` if the request is invalid
   public static ListTransactionsResponse page(ListTransactionsRequest request, List<TxnInfo> all) {
     int limit = request.getLimit() == 0 ? PAGE_DEFAULT : request.getLimit();
     if (limit < 0 || limit > PAGE_MAX || request.getMinAgeMillis() < 0) {
@@ -61,8 +61,8 @@ public final class TransactionLists {
     return page.build();
   }
 
-  /// Returns for each session of SQL that waits the sessions that it waits for; 0 stands for
-  /// transactions of no session, and of routers that have not told.
+  /// Returns the blocking sessions of each waiting SQL session. 0 stands for transactions without a
+  /// session, and for those of routers that did not respond.
   public static Map<Integer, SortedSet<Integer>> blockingSessions(List<TxnInfo> all) {
     Map<Owner, TxnInfo> known = byAge(all);
     Map<Integer, SortedSet<Integer>> blocking = new HashMap<>();

@@ -11,21 +11,21 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Names of transactions for people and tools: opaque outside of routers, and enough for any router
-/// to find the anchor.
+/// Encodes transaction names for users and tools. A name is opaque outside routers, and lets any
+/// router find the anchor.
 ///
 /// Layout, in URL-safe base64: `1 | session (8) | sequence (8) | created (8) | coordinator (8) |
 /// attempt (4) | anchor, stored; empty if it has none yet`.
 ///
-/// Who knows a request's id can use up the ids of its session's next requests. So these names are
-/// for its owner and for operators; others are told a *brief* one, the coordinator in hexadecimal,
-/// by which it is found as long as its router has it.
+/// A client that knows a request id can use up the ids of that session's next requests. Full names
+/// are therefore shown only to the owner and to operators. Other clients get a *brief* name, the
+/// coordinator id in hexadecimal, which identifies the transaction while its router has it.
 final class TransactionNames {
   private static final byte VERSION = 1;
   private static final int HEADER = 1 + RequestId.BYTES + Long.BYTES + Integer.BYTES;
   private static final int TEXT_MAX = 20 * 1024;
 
-  /// What a name says.
+  /// A decoded name.
   ///
   /// @param anchor null if the transaction had none when it was named
   record Named(TxnId id, @Nullable Key anchor) {}
@@ -60,14 +60,13 @@ final class TransactionNames {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Returns whom a name stands for, in whichever attempt and at whatever anchor; null if it is
-  /// none.
+  /// Returns the transaction's identity without attempt and anchor; null if the name is malformed.
   static @Nullable Owner owner(String name) {
     Named named = read(name);
     return named == null ? null : named.id().owner();
   }
 
-  /// Returns what a name says, unless that is an anchor which is no user's key; null if it is none.
+  /// Decodes a name; null if it is malformed or its anchor is not a user key.
   static @Nullable Named parse(String name) {
     Named named = read(name);
     Key anchor = named == null ? null : named.anchor();

@@ -12,24 +12,24 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A client's session: takes requests, evaluates them one after another, answers each in its order.
+/// A client's transaction session. It executes requests sequentially and responds in order.
 ///
-/// | it | its transaction |
+/// | the session | its transaction |
 /// |---|---|
-/// | is half-closed by the client | is rolled back when all that was sent is answered |
+/// | is half-closed by the client | is rolled back once all requests have a response |
 /// | breaks | is rolled back at once; if it is committing, only when it has to wait for a lock |
-/// | is drained | goes on; the session ends with it |
+/// | is drained | continues; the session ends with it |
 ///
-/// A rollback overtakes what was sent before it. At most `pipelinedMax` requests are here: the sink
-/// is told to let another one come with each answer.
+/// A rollback overtakes earlier requests. At most `pipelinedMax` requests are buffered, because
+/// each response lets the sink accept one more.
 ///
 /// The public methods are thread-safe; everything else is owned by the strand.
 public final class TransactionSession {
   private static final int REQUEST_BYTES = 64;
 
-  /// A request in its place.
+  /// A queued request.
   ///
-  /// @param admittedBytes what it counts for in the admission; 0 if it was not admitted
+  /// @param admittedBytes its size in admission control; 0 if it was not admitted
   /// @param refusal why it was not admitted
   private record Received(TxnRequest request, int admittedBytes, @Nullable Failure refusal) {}
 
@@ -42,9 +42,10 @@ public final class TransactionSession {
   private final Deque<Received> queue = new ArrayDeque<>();
   private @Nullable Received current;
   private @Nullable SessionTransaction transaction;
-  // Of the attempt: the first that was not awaited, perhaps, and has failed.
+  // The attempt's first failure of a request that the client may have pipelined without awaiting
+  // it.
   private @Nullable TxnFailed failedWrite;
-  // By the client since its transaction began; of the thread that receives.
+  // The bytes that the client has sent since its transaction began. Owned by the receiving thread.
   private long sentBytes;
   private boolean pumping;
   private boolean halfClosed;
@@ -63,15 +64,16 @@ public final class TransactionSession {
     this.guard = guard;
   }
 
-  /// Takes a request.
+  /// Queues a client request.
   public void received(TxnRequest request) {
     int bytes = REQUEST_BYTES + request.getSerializedSize();
-    // A way out must always be open.
+    // A rollback is always admitted.
     boolean wayOut = request.hasRollback();
-    // What a limited client has done is not lost at its end.
+    // A commit is exempt from the rate limit, so that the transaction's work is not lost at its
+    // end.
     Failure early = wayOut || request.hasCommit() ? null : guard.early();
     sentBytes = request.hasBegin() ? 0 : sentBytes;
-    // Only while little is lost by that.
+    // Reject a large write only while little of the transaction's work would be lost.
     if (early == null && request.hasPut() && sentBytes < bytes) {
       early = transactions.dispatcher().refusalOfWrite(bytes);
     }
@@ -82,7 +84,7 @@ public final class TransactionSession {
     strand.execute(() -> take(received));
   }
 
-  /// The client will send nothing more.
+  /// Signals that the client will send no more requests.
   public void halfClosed() {
     strand.execute(() -> {
       halfClosed = true;
@@ -90,7 +92,7 @@ public final class TransactionSession {
     });
   }
 
-  /// The stream broke; nothing can be answered any more.
+  /// Signals that the stream has broken, so no more responses can be sent.
   public void broken() {
     strand.execute(this::abandon);
   }
@@ -111,8 +113,8 @@ public final class TransactionSession {
     pump();
   }
 
-  /// A rollback has come: what its transaction is at is given up, and what is queued for it will
-  /// find it over.
+  /// Applies a rollback ahead of the queue. The command in progress is abandoned, and queued
+  /// requests find the transaction ended.
   private void overtake() {
     SessionTransaction own = transaction;
     boolean another = queue.stream().anyMatch(queued -> queued.request.hasBegin());
@@ -205,7 +207,7 @@ public final class TransactionSession {
     return failedWrite != null && request.hasCommit() && request.getCommit().getUnlessFailed();
   }
 
-  /// Takes note of what a commit may have to be refused for.
+  /// Records a failure that may make a later commit fail.
   private void noteFailure(TxnRequest request, TxnResponse.Builder response) {
     switch (request.getKindCase()) {
       case BEGIN, RESTART -> failedWrite = null;
@@ -215,7 +217,7 @@ public final class TransactionSession {
         }
       }
       case GET, SCAN, LOCK, COMMIT, ROLLBACK, KIND_NOT_SET -> {
-        // Nobody goes on without their answers.
+        // Clients always await the responses to these.
       }
     }
   }
@@ -255,7 +257,8 @@ public final class TransactionSession {
     }
     release(answered);
     if (over) {
-      // A commit that was under way when the client left may have to restart: nobody will.
+      // A commit that was in flight when the client left may need a restart, which no client will
+      // request.
       giveUp();
     } else {
       sink.send(response.setId(answered.request.getId()).build());

@@ -30,7 +30,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// SQL's transactions over the router's. Thread-safe; blocks until keys can be located.
+/// Implements the SQL engine's storage on the router's transactions. Thread-safe; blocks until the
+/// router has a ring.
 public final class TransactionStorage implements Storage {
   private final Transactions transactions;
   private final BulkAccess bulk;
@@ -118,8 +119,8 @@ public final class TransactionStorage implements Storage {
     return new QuerySnapshot(transactions, bulk, 0);
   }
 
-  /// The snapshot is half as old as it may be. The other half allows for commit timestamps that are
-  /// ahead of this router's clock.
+  /// The snapshot's age is half the allowed staleness. The other half allows for commit timestamps
+  /// that are ahead of this router's clock.
   @Override
   public @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
     awaitRouting();
@@ -138,7 +139,7 @@ public final class TransactionStorage implements Storage {
     return begin(TransactionMode.LOOK, timestamp, TransactionStorage::noShare);
   }
 
-  /// The same for a client, whose large reads wait for room.
+  /// Begins a read at a timestamp for a client, whose large responses wait for memory in `share`.
   public StorageTransaction beginAt(long timestamp, Share share) {
     return begin(TransactionMode.LOOK, timestamp, () -> share);
   }
@@ -207,8 +208,8 @@ public final class TransactionStorage implements Storage {
     return new StoredTransaction(transactions, driver, bulk, shares);
   }
 
-  /// What the router reads for itself, such as the catalog, waits for no room: those who hold room
-  /// may be waiting for it.
+  /// The router's internal reads, such as those of the catalog, never wait for memory, because the
+  /// requests that hold memory may be waiting for them.
   private static @Nullable Share noShare() {
     return null;
   }
@@ -225,7 +226,7 @@ public final class TransactionStorage implements Storage {
     return switch (mode.isolation()) {
       case SERIALIZABLE -> mode.readOnly() || past ? Isolation.SNAPSHOT : Isolation.SERIALIZABLE;
       case SNAPSHOT -> Isolation.SNAPSHOT;
-      // A moment of the past has one snapshot only.
+      // A historical read has only one snapshot.
       case READ_COMMITTED -> past ? Isolation.SNAPSHOT : Isolation.READ_COMMITTED;
     };
   }

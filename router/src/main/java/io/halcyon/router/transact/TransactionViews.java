@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Looks at transactions, each on its own strand.
+/// Describes transactions for operators. Each transaction is read on its own strand.
 public final class TransactionViews {
   private TransactionViews() {}
 

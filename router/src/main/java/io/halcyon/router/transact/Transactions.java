@@ -33,35 +33,36 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The transactions of this router: begins them, keeps their number and their buffers within
-/// bounds, and lets their time pass.
+/// The registry of this router's transactions. It begins them, limits their number and write
+/// buffers, and delivers their timer ticks.
 ///
-/// One timer serves all; it runs only while there are transactions. Thread-safe; never blocks but
-/// in {@link #awaitEnd}.
+/// One timer serves all transactions, and runs only while there are any. Thread-safe; only {@link
+/// #awaitEnd} blocks.
 public final class Transactions {
   private static final AtomicLong COORDINATORS = new AtomicLong(Randomness.identity());
 
-  /// Writes may take one part of so many of the heap.
+  /// Write buffers may use the heap size divided by this.
   private static final int HEAP_PART = 4;
 
-  /// A transaction spills when it has buffered one part of so many of what all may.
+  /// A transaction spills when it has buffered the router's limit divided by this.
   private static final int SPILL_PART = 32;
 
   private static final long SPILL_BYTES_MAX = 8 << 20;
 
-  /// A transaction keeps its name, and so its place among others, for one part of so many of a
-  /// lifetime.
+  /// A transaction keeps its request id, and so its priority, until its age exceeds the lifetime
+  /// divided by this.
   private static final int RENAMED_PART = 10;
 
-  /// A request is protected once it has used one part of so many of the retry window.
+  /// A request is protected once its age exceeds the retry window divided by this.
   private static final int PROTECTED_PART = 4;
 
-  /// How often time passes for each transaction: for heartbeats and limits of a second and more.
+  /// The tick interval of each transaction, fine enough for heartbeats and timeouts of a second or
+  /// more.
   private static final Duration TICK = Duration.ofMillis(100);
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
-  /// Pauses before a program that has lost starts over.
+  /// The backoff before a program restarts after a conflict.
   private static final RetryConfig RESTARTS =
       new RetryConfig(Duration.ofMillis(2), Duration.ofMillis(200), Duration.ofSeconds(1), 1);
 
@@ -106,7 +107,7 @@ public final class Transactions {
     this.clock = clock;
     this.admission = admission;
     this.config = config;
-    // What is sent at the commit takes as much again.
+    // The requests sent at commit need the same amount of memory again.
     this.bufferedBytesMax =
         Math.min(config.bufferedBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
     this.events = events;
@@ -135,8 +136,8 @@ public final class Transactions {
   /// Opens a session.
   ///
   /// @param client `host:port` of the client, for operators
-  /// @param guard judges what the client does with keys
-  /// @throws HalcyonException if there are too many, or the router is shutting down
+  /// @param guard authorizes the client's key accesses
+  /// @throws HalcyonException if there are too many sessions, or the router is shutting down
   public TransactionSession open(
       SessionSink sink, String client, KeyGuard guard, LeaseStatements leases) {
     if (draining) {
@@ -166,7 +167,7 @@ public final class Transactions {
     return sessions.size();
   }
 
-  /// Returns how many transactions are under way, those included that are being cleaned up.
+  /// Returns the number of open transactions, including those that are being cleaned up.
   public int count() {
     return open.size() + queries.size();
   }
@@ -176,7 +177,7 @@ public final class Transactions {
     return bufferedBytes.get();
   }
 
-  /// Runs `then` as soon as keys can be located, or says why that takes too long.
+  /// Runs `then` as soon as the router has a ring, or calls `failed` on timeout.
   void whenRouting(Runnable then, Consumer<Failure> failed) {
     dispatcher.withMap(
         0, dispatcher.nowNanos() + config.callTimeout().toNanos(), _ -> then.run(), failed);
@@ -206,9 +207,9 @@ public final class Transactions {
     }
   }
 
-  /// Begins a transaction; keys can be located.
+  /// Begins a transaction. The router must have a ring.
   ///
-  /// @throws HalcyonException if that is refused
+  /// @throws HalcyonException if the transaction is rejected
   TransactionDriver begin(
       Strand strand, CoordinatorConfig settings, Coordinator.Start start, Origin origin) {
     admit();
@@ -243,8 +244,9 @@ public final class Transactions {
     return driver;
   }
 
-  /// Gives a transaction that is about to be engaged a new name, and with it a whole lifetime, if
-  /// it has used up some of that (docs/internals/catalog-and-ddl.md#bulk-loads). On its strand.
+  /// Gives an old transaction a new request id, and with it a full lifetime, just before it first
+  /// locks, commits or writes much (docs/internals/catalog-and-ddl.md#bulk-loads). Called on its
+  /// strand.
   void renameIfOld(TransactionDriver driver) {
     if (driver.ageMillis() > config.unprotectedLifetime().toMillis() / RENAMED_PART) {
       Coordinator coordinator = driver.coordinator();
@@ -259,7 +261,8 @@ public final class Transactions {
     return Levels.of(view().current().state()) >= Levels.FAULT_ISOLATION;
   }
 
-  /// Has the nodes remember a transaction's request while it runs, and for a retry window after.
+  /// Makes the nodes retain a transaction's request id while it runs, and for one retry window
+  /// afterwards.
   void protect(TransactionDriver driver) {
     long now = clock.millis();
     long created = driver.coordinator().id().request().createdMillis();
@@ -269,19 +272,20 @@ public final class Transactions {
     }
   }
 
-  /// Returns a name for a request whose client gave none.
+  /// Returns an id for a request whose client sent none.
   RequestId nextRequest() {
     return new RequestId(names, numbers.incrementAndGet(), clock.millis());
   }
 
-  /// Returns one that the client may be told: it gives no others away.
+  /// Returns a request id that can be shown to the client, because no other id can be guessed from
+  /// it.
   RequestId nextToldRequest() {
     long number = numbers.incrementAndGet();
-    // Within a millisecond the session tells who is older.
+    // Within one millisecond, the session field determines which request is older.
     return new RequestId((number << 48) | (Randomness.identity() >>> 16), number, clock.millis());
   }
 
-  /// Returns a name for a coordinator, that no other has.
+  /// Returns a unique coordinator id.
   static long nextCoordinator() {
     return COORDINATORS.incrementAndGet();
   }
@@ -302,7 +306,7 @@ public final class Transactions {
     return List.copyOf(open.values());
   }
 
-  /// Ends whatever a session of SQL has begun and not ended, however that session has ended.
+  /// Rolls back the transactions that an SQL session has left open, however the session ended.
   public void sessionClosed(int session) {
     for (QuerySnapshot query : queries) {
       if (query.session() == session) {
@@ -330,9 +334,9 @@ public final class Transactions {
     }
   }
 
-  /// Reserves room for buffered writes.
+  /// Reserves memory for buffered writes.
   ///
-  /// @return why there is none, else null
+  /// @return null on success, otherwise the failure
   @Nullable Failure reserve(long bytes) {
     if (bufferedBytes.addAndGet(bytes) > bufferedBytesMax) {
       bufferedBytes.addAndGet(-bytes);
@@ -345,7 +349,7 @@ public final class Transactions {
     return null;
   }
 
-  /// Gives reserved room back.
+  /// Releases reserved write buffer memory.
   void free(long bytes) {
     bufferedBytes.addAndGet(-bytes);
   }
@@ -366,19 +370,19 @@ public final class Transactions {
     }
   }
 
-  /// Lets time pass for a transaction that wants to send something anew.
+  /// Schedules a tick for a transaction that is waiting to retry a request.
   void afterRest(TransactionDriver driver) {
     long rest = TimeUnit.MILLISECONDS.toNanos(CoordinatorConfig.DEFAULT.restMillis() + 1);
     LoopTimer.after(timers, rest, () -> driver.strand().execute(driver::tick));
   }
 
-  /// Runs a task on a transaction's strand after a second: what a shard has refused for good is not
-  /// to keep the event loop busy, nor to fill the log.
+  /// Runs a task on a transaction's strand after a second, so that a request that a shard rejects
+  /// permanently neither busies the event loop nor floods the log.
   void afterRefusal(TransactionDriver driver, Runnable task) {
     LoopTimer.after(timers, TimeUnit.SECONDS.toNanos(1), () -> driver.strand().execute(task));
   }
 
-  /// Has the transactions of key-value sessions traced.
+  /// Sets the tracing for the transactions of key-value sessions.
   public void traceWith(Tracing traces) {
     tracing = traces;
   }
@@ -400,12 +404,12 @@ public final class Transactions {
     return calls;
   }
 
-  /// Returns why attempts have lost of late.
+  /// Returns the recent conflicts.
   public Recent<Conflict> conflicts() {
     return conflicts;
   }
 
-  /// Returns the old timestamps that are read, by transactions and by whoever else says so there.
+  /// Returns the registry of old timestamps that transactions and other readers use.
   public OldReads oldReads() {
     return oldReads;
   }
@@ -458,7 +462,7 @@ public final class Transactions {
     return new Failure.Unavailable("the router is shutting down");
   }
 
-  /// Begins nothing from now on; sessions end with the transaction they have.
+  /// Rejects new transactions from now on. Each session ends with its current transaction.
   public void drain() {
     draining = true;
     sessions.forEach(TransactionSession::drain);
@@ -468,9 +472,9 @@ public final class Transactions {
     return draining;
   }
 
-  /// Waits until nothing is under way. Blocks; not to be called from an event loop.
+  /// Waits until no transaction is open. Blocks; must not be called from an event loop.
   ///
-  /// @return whether that was within `patience`; what is left others will end
+  /// @return false if `patience` elapsed first; other transactions then clean up the rest
   public boolean awaitEnd(Duration patience) {
     long until = clock.monotonicNanos() + patience.toNanos();
     synchronized (empty) {

@@ -136,8 +136,8 @@ public record TransactionsConfig(
     return settings(lockMillis, limited(idleMillis, idleTimeout), lifeMillis);
   }
 
-  /// Returns the settings of one that works for an SQL session. Only the session knows whether it
-  /// is idle, and ends it by `idle_in_transaction_session_timeout`.
+  /// Returns the settings of an SQL session's transaction. It has no idle timeout: only the session
+  /// knows whether it is idle, and enforces `idle_in_transaction_session_timeout`.
   CoordinatorConfig ofSession(long lockMillis) {
     return settings(lockMillis, Long.MAX_VALUE, 0);
   }

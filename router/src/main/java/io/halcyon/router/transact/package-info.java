@@ -1,9 +1,10 @@
-/// Transactions at the router: the shell around `io.halcyon.txn.coordinator`, sessions and one-shot
-/// programs on top of it, and what operators see of them.
+/// Transactions at the router: the I/O shell around `io.halcyon.txn.coordinator`, the sessions and
+/// one-shot programs on top of it, and the operators' view of them.
 ///
 /// Start with {@link io.halcyon.router.transact.Transactions}; one transaction is a {@link
-/// io.halcyon.router.transact.TransactionDriver}. It knows nothing of gRPC. Each transaction is
-/// owned by a {@link io.halcyon.router.transact.Strand}; nothing here blocks.
+/// io.halcyon.router.transact.TransactionDriver}. The package does not depend on gRPC. Each
+/// transaction is owned by a {@link io.halcyon.router.transact.Strand}. Only the front ends for SQL
+/// and for the router's own requests block, on the caller's thread.
 @NullMarked
 package io.halcyon.router.transact;
 

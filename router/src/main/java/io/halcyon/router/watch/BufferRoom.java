@@ -4,15 +4,17 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import java.time.Duration;
 
-/// The room for the events that one watch buffers. Watches of large changes take turns: one that
-/// finds no room drops its buffer, and begins anew from what it has told when it has some.
+/// The memory reservation for one watch's event buffer. Watches of large changes share the pool in
+/// time slices. A watch that gets no memory drops its buffer, and restarts from its last emitted
+/// position once it has memory.
 ///
 /// Owned by the watch's event loop.
 final class BufferRoom {
-  /// For so long a watch that is busy keeps what it has had: to begin anew costs its shards a walk.
+  /// How long a busy watch keeps its reservation. A restart costs its shards a scan.
   private static final Duration TURN = Duration.ofSeconds(1);
 
-  /// A watch that begins anew gets so many times what it has lacked: it is behind by then.
+  /// A restarting watch reserves this many times the size that it failed to get, because it has
+  /// fallen behind.
   private static final int AHEAD = 4;
 
   private final Share share;
@@ -27,7 +29,7 @@ final class BufferRoom {
     this.bufferBytesMax = bufferBytesMax;
   }
 
-  /// Takes room for a buffer that has grown, if there is some.
+  /// Tries to grow the reservation to the buffer's size.
   boolean holds(long bytes, long nowNanos) {
     if (bytes <= Math.max(held, Room.SMALL_BYTES)) {
       return true;
@@ -40,7 +42,8 @@ final class BufferRoom {
     return true;
   }
 
-  /// Gives back what a buffer does not need, unless more is about to come and it is its turn.
+  /// Releases the memory that the buffer no longer needs, unless the watch is busy and its time
+  /// slice has not ended.
   void drained(long bytes, boolean busy, long nowNanos) {
     if (held > bytes && (!busy || nowNanos - sinceNanos > TURN.toNanos())) {
       held = bytes > Room.SMALL_BYTES ? bytes : 0;
@@ -48,7 +51,7 @@ final class BufferRoom {
     }
   }
 
-  /// Says whether the client keeps it from going on.
+  /// Records whether the client is stalling the watch.
   void stalled(boolean stalled, Runnable evict) {
     if (stalled) {
       share.stalled(evict);
@@ -57,7 +60,7 @@ final class BufferRoom {
     }
   }
 
-  /// A buffer of so many bytes was dropped.
+  /// Records that a buffer of this size was dropped, and releases the reservation.
   void dropped(long bytes) {
     lacked = bytes;
     held = 0;
@@ -65,10 +68,10 @@ final class BufferRoom {
     share.keep(0);
   }
 
-  /// Waits for room after a buffer was dropped, unless it does already.
+  /// Waits for memory after the buffer was dropped, unless it is already waiting.
   ///
-  /// @param granted called by any thread, to have {@link #granted} called
-  /// @param refused called by any thread if that takes too long
+  /// @param granted called on any thread; must arrange a call of {@link #granted}
+  /// @param refused called on any thread on timeout
   void await(long nowNanos, Runnable granted, Runnable refused) {
     if (!waiting) {
       waiting = true;

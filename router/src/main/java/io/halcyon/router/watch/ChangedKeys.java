@@ -13,30 +13,31 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers the keys of some prefixes that change, for SQL. When it holds as many as it may, it
-/// stops watching, and goes on from there after the next round; likewise if its watch ends.
+/// Collects the changed keys under some prefixes, for the SQL engine. When its buffer is full it
+/// stops the watch, and resumes from there after the next round. It also resumes if the watch ends.
 ///
-/// Thread-safe: the watch's event loop tells, the session's thread takes.
+/// Thread-safe: the watch's event loop adds keys, and the session's thread takes them.
 public final class ChangedKeys implements KeyWatch {
   private static final int PROGRESS_MILLIS = 20;
   private static final long WAIT_MILLIS = 100;
 
-  /// Beyond it only the rest of one timestamp is taken.
+  /// Beyond this size, only the rest of the current timestamp is accepted.
   private static final long BYTES_MAX = 8 << 20;
 
-  /// With more than one part of so many of the heap, the watcher has to read the table again.
+  /// If one commit's keys need more than the heap size divided by this, the consumer must scan the
+  /// table again.
   private static final int HEAP_PART = 8;
 
   private static final int KEY_OVERHEAD_BYTES = 80;
 
-  /// How often in a row a watch may end that has told nothing.
+  /// How many consecutive watches may end without delivering a message.
   private static final int FRUITLESS_MAX = 10;
 
   private final Watches watches;
   private final long commitBytesMax;
   private final List<ByteString> prefixes;
 
-  /// When each has changed last.
+  /// The timestamp of each key's latest change.
   @GuardedBy("this")
   private final NavigableMap<byte[], Long> changed = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -46,7 +47,7 @@ public final class ChangedKeys implements KeyWatch {
   @GuardedBy("this")
   private long resolved;
 
-  /// Up to which the last round went.
+  /// The timestamp up to which the last round was complete.
   @GuardedBy("this")
   private long taken;
 
@@ -170,7 +171,7 @@ public final class ChangedKeys implements KeyWatch {
     }
   }
 
-  /// One watch.
+  /// The sink of one watch.
   private final class Following implements WatchSink {
     private @Nullable Watch watch;
 

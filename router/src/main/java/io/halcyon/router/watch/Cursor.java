@@ -3,17 +3,18 @@ package io.halcyon.router.watch;
 import com.google.protobuf.ByteString;
 import io.halcyon.proto.v1.WatchEvent;
 
-/// How far changes have been told, in the order of their timestamps and then of their stored keys.
+/// A position in the stream of changes, which is ordered by timestamp and then by stored key.
 ///
-/// @param resolved everything at or below it was told; 0: from now on
-/// @param key of the next timestamp, what has a key up to this one was told, too; empty for nothing
+/// @param resolved all changes at or below this timestamp have been emitted; 0 to start now
+/// @param key the changes of the next timestamp have also been emitted up to this key; empty for
+///     none
 public record Cursor(long resolved, ByteString key) {
   /// Returns the cursor between a timestamp and the next.
   public static Cursor after(long resolved) {
     return new Cursor(resolved, ByteString.EMPTY);
   }
 
-  /// Returns the cursor right behind a change.
+  /// Returns the cursor just after a change.
   public static Cursor behind(WatchEvent event) {
     return new Cursor(event.getTimestamp() - 1, event.getKey());
   }

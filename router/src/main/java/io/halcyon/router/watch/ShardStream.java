@@ -5,6 +5,6 @@ public interface ShardStream {
   /// Allows the shard to send this many more messages.
   void request(int count);
 
-  /// Ends the stream; calls of its listener that are under way may still arrive.
+  /// Cancels the stream. Listener calls that are in flight may still arrive.
   void cancel();
 }

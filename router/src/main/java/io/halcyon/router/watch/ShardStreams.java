@@ -12,7 +12,8 @@ public interface ShardStreams {
   /// @param address of the node, `host:port`
   ShardStream open(String address, WatchShardRequest request, Listener listener);
 
-  /// Receives a stream's messages, then exactly one end; on event loops, one call at a time.
+  /// Receives a stream's messages, then exactly one call of `ended`. Called on event loops, one
+  /// call at a time.
   interface Listener {
     void message(WatchResponse message);
 

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets the resolved timestamp of a shard going again. It stays below the shard's oldest intent,
-/// and one whose router has died stays until somebody wants its key, which may be never. So a watch
-/// that hears nothing wants those keys, as a backup does.
+/// Unblocks a shard's resolved timestamp. That timestamp stays below the shard's oldest intent, and
+/// an intent whose router has died may remain until its key is accessed. A watch that makes no
+/// progress therefore reads those keys, as a backup does.
 ///
 /// Thread-safe; never blocks.
 final class StalledShards {
@@ -37,8 +37,8 @@ final class StalledShards {
     this.calls = new ShardCalls(dispatcher, TIMEOUT);
   }
 
-  /// Has the transactions of a shard's old intents decided, unless that is being done. To be called
-  /// again while the shard stalls.
+  /// Pushes the transactions of a shard's old intents, unless that is already in progress. The
+  /// caller repeats this while the shard stalls.
   void clear(int shard, long epoch) {
     if (underWay.add(shard)) {
       Thread.ofVirtual().name("halcyon-stalled-shard").start(() -> decideAll(shard, epoch));
@@ -65,7 +65,7 @@ final class StalledShards {
     }
   }
 
-  /// The least export that there is names them.
+  /// Returns the keys of the blocking intents, which a minimal export request reports.
   private List<ByteString> blocking(int shard, long epoch, long at) {
     var export =
         ShardExportRequest.newBuilder()

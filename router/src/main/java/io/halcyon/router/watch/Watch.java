@@ -16,25 +16,28 @@ import org.jspecify.annotations.Nullable;
 
 /// One client's watch: a lane for each shard concerned, merged by {@link WatchMerge}.
 ///
-/// A lane whose stream ends is opened again, on the new leader, from the lane's last resolved
-/// timestamp. When the ring moves, all lanes begin anew after what has been emitted. Flow control
-/// goes end to end: a client that does not read lets the buffer fill, then shards are not asked for
-/// more; a client that stays so for too long is told to resume later. One that finds no room for
-/// its buffer is *suspended*: it has no lanes until its turn has come ({@link BufferRoom}).
+/// A lane whose stream ends is reopened on the new leader, from the lane's last resolved timestamp.
+/// When the ring changes, all lanes restart after the last emitted change. Backpressure is end to
+/// end: if the client does not read, the buffer fills and no more messages are requested from the
+/// shards. A client that stalls for too long gets an error and must resume later. A watch that gets
+/// no memory for its buffer is *suspended*: it has no lanes until memory is granted ({@link
+/// BufferRoom}).
 ///
 /// Owned by its event loop: every method but {@link #start}, {@link #wake} and {@link #cancel} runs
 /// there.
 public final class Watch {
   private static final int WINDOW_MAX = 4;
 
-  /// What a shard with a backlog sends in one message, about.
+  /// The approximate size of one message from a shard that has a backlog.
   private static final int SHARD_MESSAGE_BYTES = 1 << 20;
 
   private static final Duration STALLED = Duration.ofSeconds(10);
   private static final Duration RING_WAIT = Duration.ofMinutes(1);
-  // A tenth less than a millisecond for each: a tick that comes a little early still reports.
+  // Nanoseconds per millisecond, less a tenth, so that a slightly early tick still reports
+  // progress.
   private static final long PROGRESS_SLACK_NANOS = 900_000;
-  // Events of one shard wait for the others' resolved timestamps, so these come often.
+  // One shard's events wait for the other shards' resolved timestamps, so those must be reported
+  // often.
   private static final int SHARD_PROGRESS_MILLIS_MAX = 200;
 
   private static final class Lane {
@@ -47,10 +50,11 @@ public final class Watch {
     long asked;
     long heardNanos;
 
-    /// Whether more is about to come: it has yet to say something, or has told changes last.
+    /// Whether more events are likely: the lane has sent no message yet, or its last message had
+    /// events.
     boolean busy = true;
 
-    /// When its resolved timestamp last moved, or was last helped to.
+    /// When its resolved timestamp last advanced, or its old intents were last pushed.
     long movedNanos;
 
     long resolved;
@@ -98,7 +102,7 @@ public final class Watch {
     this.progressMillis = watched.progressMillis();
     this.room = new BufferRoom(owner.room(), config.bufferBytesMax());
     if (sink.isInternal()) {
-      room.close(); // nothing is counted from then on
+      room.close(); // a closed reservation counts nothing
     }
     this.evict = () -> loop.execute(this::suspend);
     this.merge = merge(0, watched.after());
@@ -108,7 +112,7 @@ public final class Watch {
     return new WatchMerge(laneCount, after, config.messageBytesMax(), watched.inParts());
   }
 
-  /// Begins; any thread, once.
+  /// Starts the watch. Callable once, from any thread.
   public void start() {
     loop.execute(() -> {
       takenNanos = dispatcher.nowNanos();
@@ -118,17 +122,17 @@ public final class Watch {
     });
   }
 
-  /// Says that the client can take more; any thread.
+  /// Signals that the client can accept more messages. Callable from any thread.
   public void wake() {
     loop.execute(this::drain);
   }
 
-  /// Ends the watch because the client has left; any thread.
+  /// Ends the watch because the client has left. Callable from any thread.
   public void cancel() {
     loop.execute(() -> finish(null));
   }
 
-  /// Ends the watch with a failure, also before it has begun; any thread.
+  /// Ends the watch with a failure, even before it has started. Callable from any thread.
   public void end(Failure failure) {
     loop.execute(() -> finish(failure));
   }
@@ -179,7 +183,7 @@ public final class Watch {
       restart();
       return;
     }
-    // Replicas move while the ring stays.
+    // Replicas can move without a ring change.
     ShardRoute current = dispatcher.view().current().route(lane.route.shard());
     lane.route = current == null ? lane.route : current;
     int attempt = ++lane.attempt;
@@ -217,7 +221,8 @@ public final class Watch {
               }
             });
     lane.stream = stream;
-    // What is asked for ahead fits the half of the buffer that is kept free, if one each does.
+    // Prefetched messages must fit into the free half of the buffer, but each lane gets at least
+    // one.
     long fitting = config.bufferBytesMax() / 2 / SHARD_MESSAGE_BYTES / lanes.size();
     stream.request(Math.clamp(fitting, 1, WINDOW_MAX));
   }
@@ -280,8 +285,8 @@ public final class Watch {
     restart();
   }
 
-  /// Waits for its turn, once the client takes messages; and lets him know meanwhile that the
-  /// stream lives.
+  /// Waits for memory once the client accepts messages, and meanwhile sends progress messages as
+  /// heartbeats.
   private void whileSuspended() {
     long now = dispatcher.nowNanos();
     room.await(
@@ -338,7 +343,7 @@ public final class Watch {
     LoopTimer.after(loop, backoff.nanos(lane.pauses++), () -> openLane(lane));
   }
 
-  /// Sends what is complete as far as the client takes it, then lets the shards go on.
+  /// Sends complete events while the client accepts them, then requests more from the shards.
   private void drain() {
     if (suspended) {
       if (!ended && sink.ready()) {
@@ -392,8 +397,8 @@ public final class Watch {
     }
   }
 
-  /// Runs once in each progress interval: reports progress, notices a slow client, a silent shard,
-  /// and a ring that has moved.
+  /// Runs once per progress interval. It reports progress, and detects a slow client, a silent
+  /// shard and a ring change.
   private void tick() {
     if (ended) {
       return;
@@ -420,7 +425,7 @@ public final class Watch {
     LoopTimer.after(loop, progressMillis * 1_000_000L, this::tick);
   }
 
-  /// Not to be tried again: it would end at the same place.
+  /// Not retryable: a retry would fail at the same timestamp.
   private static Failure beyondBuffer(long timestamp) {
     return new Failure.Unsupported(
         "one transaction has changed more than router.watch.buffer-bytes-max: follow these keys with a change feed, or scan them and watch after timestamp "

@@ -9,19 +9,19 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the shards' changes by timestamp. Each shard reports events in timestamp order and a
-/// *resolved* timestamp: nothing at or below it will come any more. What is at or below the least
-/// resolved timestamp of all shards is complete and leaves, whole timestamps only.
+/// Merges the shards' changes by timestamp. Each shard reports events in timestamp order, and a
+/// *resolved* timestamp at or below which it will send no more events. Events at or below the
+/// minimum resolved timestamp of all shards are complete and are emitted, in whole timestamps only.
 ///
-/// A lane that breaks is re-opened from its own resolved timestamp; what it had sent beyond is
-/// forgotten, because it comes again. So there is no gap and no duplicate, whatever the order in
-/// which leaders change.
+/// A lane that breaks is reopened from its own resolved timestamp. Its events beyond that are
+/// discarded, because they will be sent again. There is therefore no gap and no duplicate, in
+/// whatever order leaders change.
 ///
-/// A feed takes the changes of one timestamp in parts, in the order of their keys, as the shards
-/// tell them: so the largest transaction needs no more memory than others.
+/// A change feed receives the changes of one timestamp in parts, in key order, as the shards send
+/// them. The largest transaction therefore needs no more memory than others.
 ///
-/// A watch "from now" begins at the greatest of the lanes' first resolved timestamps: from there on
-/// every lane is complete, so the first timestamp that the client can resume from is right for all.
+/// A watch "from now" begins at the highest of the lanes' first resolved timestamps. Every lane is
+/// complete from there on, so the client's first resume timestamp is valid for all of them.
 ///
 /// Pure and not thread-safe.
 final class WatchMerge {
@@ -43,8 +43,8 @@ final class WatchMerge {
 
   private long bufferedBytes;
 
-  /// @param after only changes behind it count
-  /// @param inParts whether changes of one timestamp may leave in several messages
+  /// @param after only changes after this cursor are emitted
+  /// @param inParts whether the changes of one timestamp may be emitted in several messages
   WatchMerge(int laneCount, Cursor after, int messageBytesMax, boolean inParts) {
     this.lanes = new Lane[laneCount];
     for (int i = 0; i < laneCount; i++) {
@@ -57,14 +57,14 @@ final class WatchMerge {
     this.messageBytesMax = messageBytesMax;
   }
 
-  /// Takes a message of a lane.
+  /// Adds a message of a lane.
   ///
-  /// @return whether it follows the rules; if not, the lane must be re-opened
+  /// @return whether its events are in order; if not, the lane must be reopened
   boolean add(int index, WatchResponse message) {
     Lane lane = lanes[index];
     for (WatchEvent event : message.getEventsList()) {
       if (event.getTimestamp() <= lane.resolved || (!fromNow && emitted.covers(event))) {
-        continue; // a duplicate of what is complete already, or from before the watch's beginning
+        continue; // a duplicate of a complete event, or an event from before the watch's start
       }
       if (!lane.events.isEmpty() && event.getTimestamp() < lane.events.getLast().getTimestamp()) {
         return false;
@@ -80,9 +80,9 @@ final class WatchMerge {
     return true;
   }
 
-  /// Forgets what a lane sent beyond its resolved timestamp, from which it is to be re-opened.
+  /// Discards a lane's events beyond its resolved timestamp, from which it will be reopened.
   ///
-  /// @return where to re-open it; 0: from now on
+  /// @return the timestamp to reopen it from; 0 for now
   long reopen(int index) {
     Lane lane = lanes[index];
     while (!lane.events.isEmpty() && lane.events.getLast().getTimestamp() > lane.resolved) {
@@ -148,8 +148,8 @@ final class WatchMerge {
         .build();
   }
 
-  /// Returns whether nothing can come any more that would have to leave before an event, which is
-  /// the first of all.
+  /// Returns whether the first buffered event can be emitted, because no earlier event can still
+  /// arrive.
   private boolean mayLeave(WatchEvent event, long complete) {
     long timestamp = event.getTimestamp();
     if (timestamp <= complete) {
@@ -198,8 +198,8 @@ final class WatchMerge {
     return first;
   }
 
-  /// Returns the timestamp that is to leave next if its events, which must leave together, have
-  /// more than so many bytes; else 0.
+  /// Returns the next timestamp to emit if its events, which must be sent together, exceed
+  /// `bytesMax`; otherwise 0.
   long tooLarge(long bytesMax) {
     Lane first = inParts || fromNow || bufferedBytes <= bytesMax ? null : first();
     if (first == null) {
@@ -209,7 +209,7 @@ final class WatchMerge {
     long bytes = 0;
     for (Lane lane : lanes) {
       if (lane.events.isEmpty() && lane.resolved < timestamp - 1) {
-        return 0; // an earlier one may yet come
+        return 0; // an earlier event may still arrive
       }
       bytes +=
           lane.events.stream()
@@ -229,14 +229,15 @@ final class WatchMerge {
     return least;
   }
 
-  /// Returns whether a lane holds the others back, so that it must be read on even when the buffer
-  /// is filling.
+  /// Returns whether a lane holds the others back, so that it must be read even when the buffer is
+  /// filling.
   boolean isLaggard(int index) {
     Lane lane = lanes[index];
     return lane.resolved == resolved() && (!inParts || lane.events.isEmpty());
   }
 
-  /// Returns from where the client can resume. At 0 when the watch has not begun.
+  /// Returns the cursor from which the client can resume. Its timestamp is 0 until the watch has
+  /// begun.
   Cursor emitted() {
     return emitted;
   }

@@ -4,12 +4,12 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The client's end of a watch. Called by the watch's event loop only.
+/// The consumer of a watch's messages. Called only by the watch's event loop.
 public interface WatchSink {
-  /// Returns whether the client takes more without buffering.
+  /// Returns whether the client can accept another message without buffering.
   boolean ready();
 
-  /// Returns why the client may be told nothing any more; null as long as he may.
+  /// Returns why the client may no longer receive events; null while it may.
   default @Nullable Failure refusal() {
     return null;
   }
@@ -18,8 +18,9 @@ public interface WatchSink {
 
   void end(Failure failure);
 
-  /// Returns whether it is the router's own, which waits for no room: those who hold room may be
-  /// waiting for it, as for an index that is being built.
+  /// Returns whether the watch is internal to the router. An internal watch never waits for memory,
+  /// because the requests that hold memory may be waiting for it, for example during an index
+  /// build.
   default boolean isInternal() {
     return false;
   }

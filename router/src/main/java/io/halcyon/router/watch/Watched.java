@@ -21,16 +21,16 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a watch is to tell.
+/// The keys and start position of a watch.
 ///
-/// @param key a stored key, or a prefix of such; empty for a feed
-/// @param fed the prefixes of the stored keys of a feed, which learns what was replaced, too, and
-///   takes the changes of one timestamp in several messages if they are many
-/// @param after where it begins
-/// @param place a stored key on whose shard all keys are that begin with `key`; null if they may be
-///   anywhere. Then, too, the changes of one timestamp come in several messages if they are many
-/// @param progressMillis how often progress is told when nothing changes
-/// @param range null for all keys that `key` stands for
+/// @param key a stored key or key prefix; empty for a change feed
+/// @param fed the stored key prefixes of a change feed, which also receives replaced values, and
+///     may receive the changes of one timestamp in several messages
+/// @param after the cursor at which the watch starts
+/// @param place a stored key whose shard has all keys with the prefix `key`; null if they may be on
+///     any shard. If it is set, the changes of one timestamp may also arrive in several messages.
+/// @param progressMillis how often progress is reported when nothing changes
+/// @param range null for all keys that `key` matches
 public record Watched(
     ByteString key,
     boolean prefix,
@@ -39,9 +39,9 @@ public record Watched(
     Cursor after,
     int progressMillis,
     @Nullable Range range) {
-  /// Narrows a watch of a prefix to some of its stored keys.
+  /// Narrows a watch of a prefix to a range of its stored keys.
   ///
-  /// @param previous whether events tell the values that they replace
+  /// @param previous whether events include the values that they replace
   public record Range(Span keys, boolean previous) {}
 
   private static final int PROGRESS_MILLIS_DEFAULT = 1_000;
@@ -55,9 +55,9 @@ public record Watched(
             : Math.max(PROGRESS_MILLIS_MIN, progressMillis);
   }
 
-  /// Returns what a client asks for, with the key as it is stored.
+  /// Returns the watch that a client requests, with its key in stored form.
   ///
-  /// @throws HalcyonException if the request is wrong
+  /// @throws HalcyonException if the request is invalid
   public static Watched of(WatchRequest request) {
     if (request.getKey().isEmpty() && !request.getPrefix()) {
       throw new HalcyonException(new Failure.Invalid("a key must not be empty"));
@@ -83,9 +83,10 @@ public record Watched(
         null);
   }
 
-  /// Returns a client's watch of a range: shards tell all keys with the bounds' common prefix.
+  /// Returns a client's watch of a range. Shards send all keys that have the common prefix of the
+  /// bounds.
   ///
-  /// @throws HalcyonException if the request is wrong
+  /// @throws HalcyonException if the request is invalid
   public static Watched of(WatchRangeRequest request) {
     Span keys = UserKeys.range(request.getStart(), request.getEnd());
     if (request.getAfterTimestamp() < 0 || request.getProgressMillis() < 0) {
@@ -139,7 +140,7 @@ public record Watched(
     return new Watched(ByteString.EMPTY, false, prefixes, null, after, progressMillis, null);
   }
 
-  /// Returns a watch of stored keys that begin alike and are all on one shard.
+  /// Returns a watch of a stored key prefix whose keys are all on one shard.
   ///
   /// @param place any stored key of that shard
   public static Watched onOneShard(byte[] prefix, byte[] place, Cursor after) {
@@ -147,7 +148,7 @@ public record Watched(
         ByteString.copyFrom(prefix), true, List.of(), ByteString.copyFrom(place), after, 0, null);
   }
 
-  /// Returns what a client's watch does with keys.
+  /// Returns the key accesses of a client's watch, for authorization.
   public List<KeyUse> uses() {
     if (range != null) {
       return List.of(new KeyUse(KeyRight.READ, range.keys().start().bytes(), end(range.keys())));
@@ -166,7 +167,7 @@ public record Watched(
     return isFeed() || place != null;
   }
 
-  /// Returns the shards that may have something to tell.
+  /// Returns the shards that may have matching keys.
   List<Integer> shards(ShardMap map) {
     ByteString known = place;
     if (known == null && (prefix || isFeed())) {
@@ -176,9 +177,9 @@ public record Watched(
     return List.of(map.locate((known == null ? key : known).toByteArray()));
   }
 
-  /// Returns the beginning of a request to a shard.
+  /// Returns a request builder with the fields that are the same for all shards.
   WatchShardRequest.Builder request() {
-    // Shards tell replaced values to feeds only.
+    // Shards send replaced values only for change feed prefixes.
     List<ByteString> withReplaced = range != null && range.previous() ? List.of(key) : fed;
     return WatchShardRequest.newBuilder()
         .setKey(key)

@@ -38,9 +38,9 @@ public final class Watches implements AutoCloseable {
     this.stalled = new StalledShards(dispatcher);
   }
 
-  /// Makes a watch; {@link Watch#start} begins it.
+  /// Creates a watch; {@link Watch#start} starts it.
   ///
-  /// @throws HalcyonException if there are too many
+  /// @throws HalcyonException if there are too many watches
   public Watch open(Watched watched, WatchSink sink) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
@@ -71,7 +71,7 @@ public final class Watches implements AutoCloseable {
     open.remove(watch);
   }
 
-  /// Returns the room for large messages.
+  /// Returns the memory pool for large messages.
   public Room room() {
     return dispatcher.room();
   }
