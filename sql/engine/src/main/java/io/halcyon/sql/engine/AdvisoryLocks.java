@@ -33,12 +33,13 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The advisory locks of one session. They are stored, with a term that is renewed as long as the
-/// session lives: those of a process that dies are free again when it has passed. A session whose
-/// locks could not be renewed in time may have lost them to others, and can do nothing more. It may
-/// learn of that too late, so its commits are bound to the terms as well (see {@link #commit}).
+/// The advisory locks of one session. Each lock is stored with a lease that is renewed while the
+/// session lives, so the locks of a dead process become free when their leases expire. A session
+/// that could not renew in time may have lost its locks, and all its further statements fail. The
+/// session may notice that too late, so the leases also bound its commit timestamps (see {@link
+/// #commit}).
 ///
-/// Owned by the session's thread, but for the renewal, which has a thread of its own.
+/// Owned by the session's thread. Renewal runs on a separate thread.
 final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
   private static final Duration TERM = Duration.ofSeconds(30);
@@ -52,29 +53,30 @@ final class AdvisoryLocks implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   // Guarded by this.
   private final Map<Name, Held> held = new LinkedHashMap<>();
-  // Drawn when the session first locks.
+  // The holder id, generated when the session takes its first lock.
   private long id;
   private boolean renewing;
   private volatile long renewedNanos;
 
-  /// The timestamps to which the terms of what is held are known to last.
+  /// For each held lock, the timestamp until which its lease is known to last.
   private final Map<Name, Long> terms = new ConcurrentHashMap<>();
 
-  // The session's thread's. Up to the timestamp a commit under the locks may still happen.
+  // An ambiguous commit under these locks may still happen up to this timestamp. Owned by the
+  // session's thread.
   private long unsettledUntil;
-  // The transaction's locks in the order in which they were taken.
+  // The transaction-level locks, in acquisition order.
   private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
-  // Since the mark: the session's locks that were taken, and whether the statement must not run
-  // again, as after releasing an earlier one.
+  // The session-level locks acquired since {@link #mark}, and whether the statement must not be
+  // retried, for example because it released an earlier lock.
   private final List<AdvisoryLock> gained = new ArrayList<>();
   private boolean irreversible;
-  // The sessions that were in the way of the last attempt to lock.
+  // The process ids of the sessions that blocked the last lock attempt.
   private List<Integer> blockers = List.of();
 
   private record Name(int space, long number) {}
 
-  /// How often a lock is held in which way.
+  /// The hold counts of one lock, by mode and scope.
   private static final class Held {
     private int exclusive;
     private int shared;
@@ -106,9 +108,9 @@ final class AdvisoryLocks implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// Makes sure that what was locked still is.
+  /// Checks that the session still holds its locks.
   ///
-  /// @throws SqlError 57P01 if that is in doubt
+  /// @throws SqlError 57P01 if a lease may have expired
   void requireHeld() {
     if (renewing && clock.monotonicNanos() - renewedNanos > TERM.toNanos() / 3 * 2) {
       throw new SqlError(
@@ -117,8 +119,9 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Commits at a timestamp at which the session still has all its locks, and returns that. Whoever
-  /// takes one of them for lost does so at a later one, and sees what was written.
+  /// Commits at a timestamp at which the session still holds all its locks, and returns that
+  /// timestamp. A session that takes over an expired lock does so at a later timestamp, and
+  /// therefore sees the writes.
   long commit(EngineTransaction transaction) {
     if (terms.isEmpty()) {
       return transaction.commit(Long.MAX_VALUE);
@@ -134,11 +137,11 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Takes a lock as soon as nobody is in the way.
+  /// Acquires a lock, waiting until no other session holds it in a conflicting mode.
   ///
-  /// @param giveUp asked while waiting; may throw
-  /// @return false if it has given up
-  /// @throws SqlError 40P01 if waiting would be a deadlock
+  /// @param giveUp polled while waiting; may throw
+  /// @return false if `giveUp` ended the wait
+  /// @throws SqlError 40P01 if waiting would deadlock
   boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
     Name name = name(lock);
     Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
@@ -158,13 +161,13 @@ final class AdvisoryLocks implements AutoCloseable {
       }
       return true;
     } catch (SqlError e) {
-      // Run again, the statement would close the same cycle.
+      // A retry of the statement would cause the same deadlock.
       irreversible |= e.sqlState().equals(SqlState.DEADLOCK_DETECTED);
       throw e;
     }
   }
 
-  /// Waits, unless the session ends.
+  /// Sleeps, but returns early if the session closes.
   void pause(long millis) {
     try {
       var _ = closed.await(millis, TimeUnit.MILLISECONDS);
@@ -219,10 +222,10 @@ final class AdvisoryLocks implements AutoCloseable {
     return taken;
   }
 
-  /// Changes who has a lock.
+  /// An update of a lock's list of holders.
   private interface Change {
-    /// @param until the timestamp to which a term lasts that begins now
-    /// @return whether anything is changed
+    /// @param until the expiry timestamp of a lease that starts now
+    /// @return whether the list was changed
     boolean apply(List<Holder> holders, long until);
   }
 
@@ -256,9 +259,9 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Releases a lock of the session once.
+  /// Releases one hold of a session-level lock.
   ///
-  /// @return whether it had it
+  /// @return whether the session held the lock
   synchronized boolean unlock(AdvisoryLock lock) {
     Name name = name(lock);
     Held known = held.get(name);
@@ -300,7 +303,7 @@ final class AdvisoryLocks implements AutoCloseable {
     savepoints.add(name, ofTransaction.size());
   }
 
-  /// Releases the transaction's locks that were taken since a savepoint.
+  /// Releases the transaction-level locks acquired since a savepoint.
   void rollbackTo(String name) {
     releaseFrom(savepoints.backTo(name));
   }
@@ -309,14 +312,15 @@ final class AdvisoryLocks implements AutoCloseable {
     savepoints.release(name);
   }
 
-  /// The transaction has ended.
+  /// Releases all transaction-level locks.
   void transactionEnded() {
     savepoints.clear();
     releaseFrom(0);
   }
 
   private void releaseFrom(int first) {
-    // A renewal keeps the monitor for as long as the cluster does not answer.
+    // Avoid the monitor if possible: a renewal holds it for as long as the cluster does not
+    // respond.
     if (ofTransaction.size() == first) {
       return;
     }
@@ -336,7 +340,7 @@ final class AdvisoryLocks implements AutoCloseable {
     }
     held.remove(name);
     try {
-      // Else its term passes.
+      // While an ambiguous commit may still happen, the lock stays until its lease expires.
       var _ =
           stored(
               name,
@@ -344,7 +348,7 @@ final class AdvisoryLocks implements AutoCloseable {
                   until - TERM_TICKS > unsettledUntil
                       && holders.removeIf(holder -> holder.id() == id));
     } catch (HalcyonException e) {
-      // Its term passes.
+      // The lock's lease will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");
     } finally {
       terms.remove(name);

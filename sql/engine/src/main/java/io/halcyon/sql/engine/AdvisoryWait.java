@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One wait of a session for an advisory lock, which looks for deadlocks once a second.
+/// One session's wait for an advisory lock, with deadlock detection once a second.
 ///
-/// The wait-for graph has sessions as its nodes. Routers tell who waits for rows and tables; waits
-/// for advisory locks are stored. Every cycle with an advisory lock has a session that waits for
-/// one, and of those the one that began to wait last is the victim.
+/// The nodes of the wait-for graph are sessions. Routers report the waits for rows and tables;
+/// waits for advisory locks are stored. Every cycle through an advisory lock contains a session
+/// that waits for one. Of those sessions, the last to begin waiting is the victim.
 ///
 /// Owned by the session's thread.
 final class AdvisoryWait implements AutoCloseable {
@@ -52,9 +52,9 @@ final class AdvisoryWait implements AutoCloseable {
     this.lookedNanos = clock.monotonicNanos();
   }
 
-  /// To be called again and again while the session waits.
+  /// Checks for a deadlock if a check is due. Call it repeatedly while the session waits.
   ///
-  /// @throws SqlError 40P01 if it is the victim of a deadlock
+  /// @throws SqlError 40P01 if this session is the victim of a deadlock
   void requireNoDeadlock() {
     if (processId == 0 || clock.monotonicNanos() - lookedNanos < INTERVAL.toNanos()) {
       return;
@@ -63,7 +63,7 @@ final class AdvisoryWait implements AutoCloseable {
     storage.change(
         transaction -> AdvisoryLockStore.writeWait(transaction, processId, own, RECORD_LIFE));
     List<Integer> cycle = cycle();
-    // The edges are not all of one moment, but those of a deadlock stay.
+    // The edges are not read atomically, so check twice: the edges of a real deadlock persist.
     if (!cycle.isEmpty() && cycle.equals(cycle())) {
       throw new SqlError(SqlState.DEADLOCK_DETECTED, "deadlock detected")
           .withDetail(
@@ -77,8 +77,8 @@ final class AdvisoryWait implements AutoCloseable {
     lookedNanos = clock.monotonicNanos();
   }
 
-  /// Returns the sessions on a way from this one back to it, on which none has begun to wait for an
-  /// advisory lock later; empty if there is no such way.
+  /// Returns the sessions of a cycle through this session in which no session began its advisory
+  /// lock wait later. Returns an empty list if there is no such cycle.
   private List<Integer> cycle() {
     Map<Integer, SortedSet<Integer>> blockers = sessions.rowAndTableBlockers();
     return storage.look(snapshot -> {
@@ -131,7 +131,7 @@ final class AdvisoryWait implements AutoCloseable {
     try {
       storage.change(transaction -> AdvisoryLockStore.removeWait(transaction, processId));
     } catch (HalcyonException e) {
-      // It expires.
+      // The record will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("a wait's record was left behind");
     }
   }

@@ -32,9 +32,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `ANALYZE`: reads the tables in a snapshot of what is committed, and writes what it has
-/// found in a transaction of its own. Neither is the session's, so that reading a whole table makes
-/// nobody lose.
+/// Runs `ANALYZE`. Reads the tables in a snapshot of committed data and writes the statistics in a
+/// separate transaction. Neither uses the session's transaction, so the full scan causes no
+/// serialization failures.
 final class AnalyzeRunner {
   private final StoredEngine engine;
   private final SessionContext context;
@@ -47,7 +47,7 @@ final class AnalyzeRunner {
     this.cancelled = cancelled;
   }
 
-  /// Analyzes one table without being asked to; nothing happens if it is no more.
+  /// Auto-analyzes one table. Does nothing if the table was dropped.
   void run(int id) {
     CatalogSnapshot catalog = engine.catalog();
     Descriptor known = catalog.find(id);
@@ -72,7 +72,7 @@ final class AnalyzeRunner {
         Counter.AUTO_ANALYZED_MILLIS);
   }
 
-  /// @param session the transaction that the statement is in
+  /// @param session the transaction that contains the statement
   Rows run(MaintenanceStatement.Vacuum statement, EngineTransaction session) {
     if (statement.analyze()) {
       refuse(statement.options());
@@ -105,7 +105,7 @@ final class AnalyzeRunner {
     } finally {
       look.storage().rollback();
     }
-    // Statistics show values, so those of rows that are not committed must not be written.
+    // Statistics expose values, so statistics of uncommitted rows must not be written.
     for (TableDescriptor table : later) {
       session.changes().outdate(table.id());
       notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
@@ -148,9 +148,9 @@ final class AnalyzeRunner {
     }
   }
 
-  /// Returns the tables, each with those of its columns that are wanted.
+  /// Returns the tables to analyze, each with the ordinals of the requested columns.
   ///
-  /// @param named null for all
+  /// @param named null for all tables
   private static Map<TableDescriptor, List<Integer>> wanted(
       @Nullable List<MaintenanceStatement.Relation> named, CatalogView view) {
     Map<TableDescriptor, List<Integer>> wanted = new LinkedHashMap<>();
@@ -230,8 +230,8 @@ final class AnalyzeRunner {
     return new TableStatistics(sample.seen(), found);
   }
 
-  /// @param sampled the catalog by which the rows were read
-  /// @param all whether to remove those of tables that are no more, too
+  /// @param sampled the catalog under which the rows were read
+  /// @param all whether to also remove the statistics of dropped tables
   private void write(Map<Integer, TableStatistics> found, CatalogSnapshot sampled, boolean all) {
     StatisticsCache statistics = engine.statistics();
     Map<Long, TableStatistics> gone = new HashMap<>();
@@ -248,7 +248,7 @@ final class AnalyzeRunner {
           found.keySet().forEach(table -> tables.add((long) table));
           StatisticsStore.logChange(transaction, engine.storage().level(), tables);
           StatisticsStore.requireRecent(transaction, sampledAt);
-          // A table that moves to another tablespace needs the lock that was just taken.
+          // Moving a table to another tablespace needs the lock that was just acquired.
           CatalogSnapshot now = engine.catalog();
           found.forEach((id, each) -> {
             if (now.find(id) instanceof TableDescriptor table) {
@@ -263,7 +263,8 @@ final class AnalyzeRunner {
     new VectorRetraining(engine).check(found);
   }
 
-  /// Returns whether a catalog pins none of a table's rows to another group than the table's.
+  /// Returns whether the catalog pins none of the table's rows to a placement group other than the
+  /// table's own.
   private static boolean mayHoldValues(TableDescriptor table, CatalogSnapshot catalog) {
     return Set.of(table.group())
         .containsAll(catalog.tablespaces().groupsBehind(List.of(table.id())));

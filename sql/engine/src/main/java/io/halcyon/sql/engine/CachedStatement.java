@@ -17,15 +17,15 @@ import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A statement as a client holds it: what it was told of when it was prepared, and what it has come
-/// to mean since. So a change of the catalog costs it one binding, not one in every later run.
+/// A client's prepared statement: its original binding, which was described to the client, and its
+/// latest binding. A catalog change therefore costs one rebind, not one in every later execution.
 /// Owned by the session's thread.
 final class CachedStatement implements Prepared {
   private final PreparedStatement first;
   private PreparedStatement latest;
   private boolean unbound;
   private @Nullable LongPredicate planAccount;
-  // Of `latest`; null until it is asked for.
+  // Whether `latest` is a pure query; null until first computed.
   private @Nullable Boolean pureQuery;
 
   CachedStatement(PreparedStatement first) {
@@ -33,12 +33,12 @@ final class CachedStatement implements Prepared {
     this.latest = first;
   }
 
-  /// Returns whether it is still what it was prepared as.
+  /// Returns whether the original binding is still valid.
   boolean isCurrent(CatalogSnapshot catalog, SessionContext context) {
     return first.fits(catalog, context);
   }
 
-  /// Returns what it has meant last.
+  /// Returns the most recent binding.
   PreparedStatement latest() {
     return latest;
   }
@@ -51,9 +51,9 @@ final class CachedStatement implements Prepared {
     return pureQuery;
   }
 
-  /// Returns what it means now.
+  /// Returns the binding for a catalog and session, rebinding if necessary.
   ///
-  /// @param binder prepares a statement with the given types of parameters
+  /// @param binder prepares a statement with the given parameter types
   PreparedStatement in(
       CatalogSnapshot catalog,
       SessionContext context,

@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The statements of a transaction that are running, each within a function that the one before has
-/// called; and what the innermost may do without upsetting the others (docs/adr/0072). Owned by the
-/// session's thread.
+/// The stack of a transaction's running statements. Each statement runs inside a function that the
+/// statement below it has called. Also decides what the innermost statement may do without
+/// disturbing the outer ones (docs/adr/0072). Owned by the session's thread.
 final class Callers {
 
   private final Deque<Caller> running = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class Callers {
     this.snapshots = snapshots;
   }
 
-  /// A statement.
+  /// One running statement.
   static final class Caller {
     private final Thread thread = StackDepth.sessionThread();
     private final boolean usesTables;
@@ -42,13 +42,13 @@ final class Callers {
     private Set<Integer> heldBack = Set.of();
     private boolean settled;
     private @Nullable Routine called;
-    // Its own, while the function that it has called has others.
+    // The statement's own snapshot, saved while the function that it called uses newer ones.
     private @Nullable Long snapshot;
-    // While it does a part of its work as another role.
+    // Set while the statement does part of its work as another role.
     private @Nullable SessionContext otherRole;
 
-    /// @param allowed what the functions may do that it calls
-    /// @param context of the session above
+    /// @param allowed the table access allowed to the functions that the statement calls
+    /// @param context the context as the SQL session supplied it
     Caller(boolean usesTables, Reach allowed, SessionContext context, OvertakenScans scans) {
       this.usesTables = usesTables;
       this.allowed = allowed;
@@ -56,7 +56,7 @@ final class Callers {
       this.scans = scans;
     }
 
-    /// Says which tables it changes itself.
+    /// Declares which tables the statement modifies directly.
     void changes(IntPredicate tables) {
       changes = tables;
     }
@@ -69,12 +69,12 @@ final class Callers {
       return context;
     }
 
-    /// Returns the context in which it calls functions at the moment.
+    /// Returns the context in which the statement currently calls functions.
     SessionContext calling() {
       return otherRole == null ? context : otherRole;
     }
 
-    /// Has it call functions in another context during some work.
+    /// Runs `work` with the statement calling functions in another context.
     <R> R callingIn(SessionContext other, Supplier<R> work) {
       SessionContext before = otherRole;
       otherRole = other;
@@ -90,7 +90,7 @@ final class Callers {
     }
   }
 
-  /// Has a statement do some of its work.
+  /// Runs `work` with a statement on top of the stack.
   <R extends @Nullable Object> R run(Caller statement, Supplier<R> work) {
     running.push(statement);
     try {
@@ -100,13 +100,14 @@ final class Callers {
     }
   }
 
-  /// Returns whether a statement that began now would be within a function.
+  /// Returns whether a statement that started now would be inside a function.
   boolean inFunction() {
     return !running.isEmpty() && any(each -> each.called != null);
   }
 
-  /// Returns whether a caller needs its snapshot and catalog: a statement has read rows that it is
-  /// yet to write, or will read more; or a function has promised to see what its caller sees.
+  /// Returns whether an outer statement needs its snapshot and catalog to stay fixed. That is so if
+  /// it has read rows that it has yet to write, if it will read more, or if a non-volatile function
+  /// must see its caller's snapshot.
   boolean holdSnapshot() {
     return !running.isEmpty()
         && any(each ->
@@ -114,8 +115,9 @@ final class Callers {
                 && (!isVolatile(each.called) || (each.usesTables && !each.settled)));
   }
 
-  /// Gives the innermost function a new snapshot, if all are volatile: it must see what it has
-  /// waited for. Its caller gets its own back when it returns.
+  /// Gives the innermost function a new snapshot if all running functions are volatile, because it
+  /// must see the writes that it waited for. The calling statement's snapshot is restored when the
+  /// function returns.
   void newSnapshotWithin() {
     if (!any(
         each ->
@@ -128,7 +130,8 @@ final class Callers {
     }
   }
 
-  /// Has a statement do some of its work in the midst of a function that it has called.
+  /// Runs part of an outer statement's work, in its own snapshot, while a function that it called
+  /// is running.
   void resume(Caller statement, Runnable work) {
     Long own = statement.snapshot;
     long others = own == null ? 0 : snapshots.applyAsLong(own);
@@ -152,7 +155,7 @@ final class Callers {
     return running.element();
   }
 
-  /// Returns whether the innermost statement changes the rows of a table itself.
+  /// Returns whether the innermost statement directly modifies a table.
   boolean changes(int table) {
     return !running.isEmpty() && innermost().changes.test(table);
   }
@@ -170,17 +173,18 @@ final class Callers {
     return routine.descriptor().volatility() == Function.Volatility.VOLATILE;
   }
 
-  /// The innermost statement has read and written all its rows.
+  /// Records that the innermost statement has read and written all its rows.
   void settled() {
     running.element().settled = true;
   }
 
-  /// The innermost statement keeps its writes of some tables from all readers.
+  /// Records that the innermost statement defers its writes to these tables, so no reader sees
+  /// them.
   void holdsBack(Set<Integer> tables) {
     running.element().heldBack = tables;
   }
 
-  /// Refuses what would miss rows that it sees in PostgreSQL.
+  /// Rejects a statement that would miss deferred writes which it would see in PostgreSQL.
   private void requireInSight(PreparedStatement statement) {
     for (Caller each : running) {
       if (!each.heldBack.isEmpty()
@@ -196,7 +200,7 @@ final class Callers {
     }
   }
 
-  /// Requires that a statement may run within the functions that are.
+  /// Checks that a statement may run inside the running functions.
   void admit(PreparedStatement statement) {
     requireInSight(statement);
     if (statement.isQuery() || running.isEmpty()) {
@@ -210,7 +214,7 @@ final class Callers {
     }
   }
 
-  /// Requires that the functions that are running may change anything.
+  /// Checks that all running functions may write.
   void admitChange() {
     if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
       throw new SqlError(
@@ -219,7 +223,7 @@ final class Callers {
     }
   }
 
-  /// Does what reads no rows itself, and may call triggers.
+  /// Runs work that reads no rows itself but may fire triggers.
   void ofTriggers(SessionContext context, Runnable work) {
     Caller caller =
         new Caller(true, Reach.WRITES, context, new OvertakenScans(MemoryBudget.alone(0)));
@@ -233,9 +237,9 @@ final class Callers {
             });
   }
 
-  /// Has the innermost statement call a function.
+  /// Calls a function from the innermost statement.
   ///
-  /// @param body runs it, given that statement
+  /// @param body runs the function, given the calling statement
   <R extends @Nullable Object> R call(
       Routine routine, java.util.function.Function<Caller, R> body) {
     Caller caller = running.peek();

@@ -23,20 +23,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This process's lease of the catalog: as long as it has one, its transactions need not read the
-/// catalog's version. After leases as in F1 (Rae et al., *Online, Asynchronous Schema Change in
-/// F1*, 2013, section 3), but held against timestamps of the database, so that no clock is trusted
+/// Manages this process's catalog lease. While the lease is valid, transactions need not read the
+/// catalog version. Modeled on F1's schema leases (Rae et al., *Online, Asynchronous Schema Change
+/// in F1*, 2013, section 3), but expiry is a database timestamp, so no clock is trusted
 /// (docs/adr/0016).
 ///
-/// A lease is taken in the background when transactions ask for one, and renewed early, so that it
-/// outlasts a failover of the catalog's shard. It is returned when it has long been unused, or when
-/// a {@link SchemaChange} has raised a fence. Thread-safe.
+/// The lease is acquired in the background when transactions need one. It is renewed early, so that
+/// it outlasts a failover of the catalog's shard. It is released when it has long been idle, or
+/// when a {@link SchemaChange} has raised a fence. Thread-safe.
 final class CatalogLeases {
   private static final Logger log = LoggerFactory.getLogger(CatalogLeases.class);
 
   private static final int RENEWALS_PER_LEASE = 6;
 
-  /// An unused lease is kept for this many times its length.
+  /// An unused lease is released after this many lease durations.
   private static final int IDLE_LENGTHS = 10;
 
   private static final Duration RETRY = Duration.ofMillis(100);
@@ -54,19 +54,19 @@ final class CatalogLeases {
   private final LongSupplier nanoTime;
   private final long holder = Randomness.identity();
   private final AtomicBoolean asking = new AtomicBoolean();
-  // Guarded by `row`: who changes what is stored for this process.
+  // Serializes changes of this process's stored lease row, and guards the two fields below.
   private final Object row = new Object();
   private final Set<Lease> draining = new HashSet<>();
   private boolean stored;
-  // Not under `row`, which is held while the cluster is waited for. Raised before a commit ends.
+  // Not guarded by `row`, which is held during calls to the cluster. Raised before a commit ends.
   private final AtomicLong unsettledUntil = new AtomicLong();
   private volatile @Nullable Lease current;
   private volatile long notBeforeNanos;
   private volatile long usedNanos;
   private volatile boolean closed;
 
-  /// @param layouts of the version that a transaction reads
-  /// @param length of a lease; zero for none
+  /// @param layouts returns the layouts of the catalog version that a transaction reads
+  /// @param length the lease duration; zero disables leases
   CatalogLeases(
       Storage storage,
       Function<StorageTransaction, LayoutCache> layouts,
@@ -80,7 +80,7 @@ final class CatalogLeases {
     this.usedNanos = notBeforeNanos;
   }
 
-  /// Returns the lease, entered; null if there is none now. Never blocks.
+  /// Registers a user of the lease and returns the lease; null if none is valid now. Never blocks.
   @Nullable Lease enter() {
     if (length.isZero() || closed) {
       return null;
@@ -94,11 +94,12 @@ final class CatalogLeases {
     if (lease == null || now - lease.term().takenNanos() > renewalNanos()) {
       askInBackground(now);
     }
-    // The local clock decides nothing but whether it is worth trying.
+    // The local clock only decides whether the lease is worth trying; correctness does not depend
+    // on it.
     return lease != null && lasts(lease, now) && lease.enter() ? lease : null;
   }
 
-  /// Returns the lease without entering it; null if there is none now.
+  /// Returns the lease without registering a user; null if none is valid now.
   @Nullable Lease current() {
     Lease lease = current;
     return lease != null && lasts(lease) ? lease : null;
@@ -108,7 +109,7 @@ final class CatalogLeases {
     return length.toNanos() / RENEWALS_PER_LEASE;
   }
 
-  /// Returns whether a lease keeps changes away for a while yet, as far as the local clock tells.
+  /// Returns whether, by the local clock, a lease will block DDL for a while longer.
   boolean lasts(Lease lease) {
     return lasts(lease, nanoTime.getAsLong());
   }
@@ -122,7 +123,7 @@ final class CatalogLeases {
     return Thread.ofVirtual().name("halcyon-sql-catalog-lease").start(work);
   }
 
-  /// Asks for the next term of a lease until that is granted or this one is about to expire.
+  /// Requests renewal of a lease until it is granted or the current term is about to expire.
   private void renewAfter(Lease lease, Lease.Term term) {
     while (!lease.closed() && lease.term().equals(term)) {
       long now = nanoTime.getAsLong();
@@ -139,7 +140,7 @@ final class CatalogLeases {
     }
   }
 
-  /// Takes metadata locks for the users of a lease, so that DDL goes on waiting for them.
+  /// Acquires metadata locks for the users of a lease, so that DDL continues to wait for them.
   private static List<Thread> lockTablesOfUsers(Lease lease) {
     return Lists.map(lease.sheltered(), claims -> inBackground(claims::lockFree));
   }
@@ -152,7 +153,7 @@ final class CatalogLeases {
       try {
         ask();
       } catch (HalcyonException | SqlError e) {
-        // Without a lease transactions read the version.
+        // Without a lease, transactions read the catalog version.
         log.atDebug().addKeyValue("problem", e.getMessage()).log("no lease of the catalog");
         LockSupport.parkNanos(RETRY.toNanos());
       } finally {
@@ -165,7 +166,7 @@ final class CatalogLeases {
     notBeforeNanos = nanoTime.getAsLong() + pause.toNanos();
   }
 
-  /// Takes or renews the lease, unless there is a fence.
+  /// Acquires or renews the lease, unless there is a fence.
   private void ask() {
     if (!tryToTake()) {
       surrender();
@@ -220,7 +221,7 @@ final class CatalogLeases {
     }
   }
 
-  /// Ends all reliance on a closed lease without waiting for open transactions.
+  /// Revokes a closed lease and releases it, without waiting for open transactions to end.
   private void drain(Lease lease) {
     waitWhile(lease::used, GRACE);
     lease.revoke();
@@ -241,19 +242,19 @@ final class CatalogLeases {
     }
   }
 
-  /// A commit that relies on a lease up to a timestamp may still happen: the stored lease must
-  /// reach that far.
+  /// Records that an ambiguous commit may still rely on the lease up to a timestamp. The stored
+  /// lease must last until then.
   void unsettled(long until) {
     unsettledUntil.accumulateAndGet(until, Math::max);
   }
 
-  /// Gives the lease back for DDL, at once if it has no users. More DDL is likely to follow, so the
-  /// next is taken only after a pause.
+  /// Releases the lease for DDL, immediately if it has no users. More DDL is likely to follow, so
+  /// the next lease is acquired only after a pause.
   void surrender() {
     release(Duration.ofNanos(2 * renewalNanos()));
   }
 
-  /// Gives the lease back for good, so that DDL on other routers need not wait for its expiry.
+  /// Releases the lease permanently, so that DDL on other routers need not wait for its expiry.
   void close() {
     closed = true;
     waitWhile(inBackground(this::surrender)::isAlive, CLOSE_WAIT);
@@ -271,7 +272,7 @@ final class CatalogLeases {
     giveBack();
   }
 
-  /// Gives back what is stored for this process, if no transaction relies on it.
+  /// Removes this process's stored lease if no transaction relies on it.
   private void giveBack() {
     synchronized (row) {
       if (!stored || current != null || !draining.isEmpty()) {
@@ -281,15 +282,15 @@ final class CatalogLeases {
       try {
         storage.change(this::giveBack);
       } catch (HalcyonException e) {
-        // It lapses.
+        // The lease will expire.
         log.atDebug().addKeyValue("problem", e.getMessage()).log("a lease was not given back");
       }
     }
   }
 
   private void giveBack(StorageTransaction transaction) {
-    // Whatever was read or committed under the lease is below the snapshot that is taken here, and
-    // so below the removal.
+    // Every read and commit under the lease is below the snapshot taken here, and therefore below
+    // the removal.
     var _ = LeaseStore.leases(transaction);
     long unsettled = unsettledUntil.get();
     if (unsettled >= transaction.readTimestamp()) {

@@ -37,10 +37,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What functions ask that a catalog alone answers: names of objects, and their definitions. Owned
-/// by the session's thread.
+/// The session services that need only a catalog: names and definitions of objects. Owned by the
+/// session's thread.
 abstract class CatalogServices implements DescribingServices {
-  /// Returns the catalog of the statement under way, which is up to date.
+  /// Returns the current statement's catalog, verified to be up to date.
   abstract CatalogView view();
 
   @Override
@@ -117,7 +117,7 @@ abstract class CatalogServices implements DescribingServices {
       return DescribingServices.super.typeName(oid, modifier);
     }
     String name = SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
-    // An extension's type has its schema before the name, and may have a modifier.
+    // An extension's type may be schema-qualified and may have a modifier.
     return oid < CatalogSnapshot.FIRST_USER_ID
         ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
         : name;
@@ -206,7 +206,7 @@ abstract class CatalogServices implements DescribingServices {
       return true;
     }
     Updatable found = Updatable.of(oid, now, session);
-    // A table's numbers have gaps where columns were dropped.
+    // A table's column numbers have gaps where columns were dropped.
     return found.takes(
         now.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
   }

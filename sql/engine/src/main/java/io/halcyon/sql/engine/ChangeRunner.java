@@ -33,9 +33,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one change of rows: a statement's own, or one within its `WITH`. What it reads is read to
-/// the end before anything is written, so that it never meets its own changes; but for many rows
-/// that are loaded from elsewhere.
+/// Executes one DML operation: a statement's main operation, or a data-modifying CTE. The source is
+/// read completely before anything is written, so the operation never sees its own writes. The
+/// exception is a bulk load, which streams rows from other tables.
 final class ChangeRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
@@ -43,7 +43,7 @@ final class ChangeRunner {
   private final Consumer<Batch> returned;
   private long count;
 
-  /// @param returned takes the rows of `RETURNING`
+  /// @param returned receives the `RETURNING` rows
   ChangeRunner(
       EngineTransaction transaction,
       Executor executor,
@@ -55,9 +55,10 @@ final class ChangeRunner {
     this.context = context;
   }
 
-  /// Makes a change, of the statement that {@link io.halcyon.sql.table.Changes} knows of.
+  /// Executes an operation of the statement that was last started in {@link
+  /// io.halcyon.sql.table.Changes}.
   ///
-  /// @return the command's tag
+  /// @return the command tag
   String run(BoundChange change) {
     switch (change) {
       case BoundChange _ when change.target().isView() -> {
@@ -142,7 +143,7 @@ final class ChangeRunner {
     gathered.drain(rows -> write.accept(complete.apply(rows)));
   }
 
-  /// Returns the query of an insert's new rows, without their generated columns.
+  /// Returns a query that produces an insert's new rows, without their generated columns.
   private static BoundQuery withDefaults(BoundChange.Insert insert) {
     List<BoundQuery.OutputColumn> columns = insert.target().relation().outputs();
     List<BoundExpression> values = new ArrayList<>();
@@ -154,7 +155,7 @@ final class ChangeRunner {
     return new BoundQuery.Project(insert.source(), columns, values);
   }
 
-  /// Hands out the rows of a change's source: in batches, unless they must come one by one.
+  /// Passes the source rows to a consumer: in batches, unless they must be processed one at a time.
   private void forEach(BoundChange change, Consumer<Batch> taker) {
     RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
     if (single.isNeededBy(change)) {
@@ -165,7 +166,7 @@ final class ChangeRunner {
     }
   }
 
-  /// Refuses a change as soon as its source has more rows than a transaction could write.
+  /// Fails as soon as the source has more rows than a transaction could write.
   private void requireWritable(BoundChange change, long rows) {
     if (rows < Batch.ROWS) {
       return;
@@ -196,9 +197,10 @@ final class ChangeRunner {
     return transaction.changes().triggered();
   }
 
-  /// Returns new rows of a table, without their generated columns.
+  /// Returns the table's new rows, without their generated columns.
   ///
-  /// @param values of its columns, over the source's; null for what the system makes
+  /// @param values an expression over the source for each column; null for a system-generated
+  ///     column
   private Batch rows(TableLayout layout, List<@Nullable CompiledExpression> values, Batch source) {
     List<Vector> columns = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
@@ -212,8 +214,8 @@ final class ChangeRunner {
     return new Batch(source.size(), columns);
   }
 
-  /// Gathers all rows of an insert's source; none if they are so many that they were loaded as they
-  /// came (docs/internals/catalog-and-ddl.md#bulk-loads).
+  /// Spools all source rows of an insert. If there are enough for a bulk load, loads them as they
+  /// arrive and leaves the spool empty (docs/internals/catalog-and-ddl.md#bulk-loads).
   private void gatherOrLoad(
       BoundChange.Insert insert,
       BatchSource source,
@@ -325,8 +327,8 @@ final class ChangeRunner {
         });
   }
 
-  /// Of the rows of a join that are for the same row of the table the first, and none for a row
-  /// that another part of the statement has changed.
+  /// Keeps only the first join row for each target row, and drops target rows that another part of
+  /// the statement has modified.
   private Batch firstOfEach(TableDescriptor table, Batch rows, boolean joined, SpillingMap seen) {
     Changes changes = transaction.changes();
     if (!joined && !changes.ofParts()) {
@@ -345,9 +347,9 @@ final class ChangeRunner {
     return size == rows.size() ? rows : rows.select(kept, size);
   }
 
-  /// Rows have been changed.
+  /// Counts modified rows, enforces `CHECK OPTION` and evaluates `RETURNING`.
   ///
-  /// @param rows what `RETURNING` is over
+  /// @param rows the input of `RETURNING`
   private void done(BoundChange change, Batch rows) {
     count += rows.size();
     if (change.target().checksViews() && !(change instanceof BoundChange.Delete)) {

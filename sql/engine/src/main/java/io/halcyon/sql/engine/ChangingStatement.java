@@ -18,10 +18,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// Runs one statement that changes rows, by itself or within its `WITH`. All its parts see what was
-/// there before it. A change within `WITH` is made when its rows are asked for, and to its end;
-/// those that nobody has asked for are made when the statement's own part is done, the last one
-/// first, as PostgreSQL does.
+/// Runs one statement that modifies rows, directly or through data-modifying CTEs. All its parts
+/// see the data as it was before the statement. A CTE runs to completion when its rows are first
+/// read. CTEs that were never read run after the main part, last one first, as in PostgreSQL.
 final class ChangingStatement implements Executor.ChangedRows {
   private final EngineTransaction transaction;
   private final Executor executor;
@@ -30,7 +29,7 @@ final class ChangingStatement implements Executor.ChangedRows {
   private final BiConsumer<BoundQuery.Changed, Runnable> watch;
   private final IdentityHashMap<BoundQuery.Changed, SpooledRows> made = Maps.fewByIdentity();
 
-  /// @param beside what its `WITH` changes, in the order of the text
+  /// @param beside the data-modifying CTEs, in textual order
   ChangingStatement(
       EngineTransaction transaction,
       Executor executor,
@@ -39,7 +38,8 @@ final class ChangingStatement implements Executor.ChangedRows {
     this(transaction, executor, context, beside, (_, making) -> making.run());
   }
 
-  /// @param watch is handed each change within `WITH`, to have it made
+  /// @param watch receives each data-modifying CTE with an action that it must run to execute the
+  ///     CTE
   ChangingStatement(
       EngineTransaction transaction,
       Executor executor,
@@ -53,7 +53,7 @@ final class ChangingStatement implements Executor.ChangedRows {
     this.beside = beside;
   }
 
-  /// Runs a statement that changes rows itself.
+  /// Runs a DML statement.
   Rows run(BoundChange change) {
     begin(mustHoldWrites(change));
     SpooledRows returned = new SpooledRows(change.returning().columns(), executor);
@@ -66,19 +66,19 @@ final class ChangingStatement implements Executor.ChangedRows {
         transaction.changes().presumed()::returned);
   }
 
-  /// Runs a query whose `WITH` changes rows.
+  /// Runs a query with data-modifying CTEs.
   Rows run(BoundQuery query) {
     return Outcome.selected(query.columns(), rows(query));
   }
 
-  /// Returns the rows of a query whose `WITH` changes rows.
+  /// Returns the rows of a query with data-modifying CTEs.
   List<Batch> rows(BoundQuery query) {
     begin(!mayShowWrites(query));
     return toItsEnd(() -> executor.all(query, context));
   }
 
-  /// Opens a query whose `WITH` may change rows: if it does, all is done when the first row is
-  /// asked for.
+  /// Opens a query. If it has data-modifying CTEs, the whole statement runs when the first row is
+  /// read.
   BatchSource open(BoundQuery query) {
     return beside.isEmpty() ? executor.open(query, context) : BatchSource.ofAll(() -> rows(query));
   }
@@ -91,7 +91,8 @@ final class ChangingStatement implements Executor.ChangedRows {
             && !new RowByRow(transaction.snapshot(), executor, context).isObserved(change));
   }
 
-  /// Returns whether functions are to see the one change of a query, and nothing else can.
+  /// Returns whether the query has a single CTE whose writes functions must see and no other part
+  /// can see.
   private boolean mayShowWrites(BoundQuery query) {
     if (beside.size() != 1) {
       return false;
@@ -121,7 +122,8 @@ final class ChangingStatement implements Executor.ChangedRows {
       end();
       return result;
     } catch (RuntimeException e) {
-      // A function that is called later must not find it under way.
+      // Reset the statement state, so that a later function call does not find this statement in
+      // progress.
       transaction.changes().statement(context);
       throw e;
     }

@@ -12,10 +12,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables for whose sake changes of the schema are to wait until one transaction has ended.
-/// Under a lease they are only noted; without one their gates are locked, shared.
+/// One transaction's shared metadata locks, which make DDL on its tables wait until it ends. Under
+/// a catalog lease the locks are only recorded; without a lease they are acquired.
 ///
-/// Thread-safe: a lease that runs out has them locked, whatever the session is doing.
+/// Thread-safe: when a lease expires, another thread acquires the locks, whatever the session is
+/// doing.
 final class Claims implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Claims.class);
 
@@ -33,7 +34,7 @@ final class Claims implements AutoCloseable {
     this.gates = new Gates(storage, LockStrength.SHARE);
   }
 
-  /// Takes note of gates; returns whether there are any that are not locked.
+  /// Records locks as needed. Returns whether any needed lock is not yet held.
   synchronized boolean want(Collection<Integer> tables) {
     newest = Lists.filter(tables, table -> !wanted.contains(table));
     if (wanted.addAll(newest)) {
@@ -42,9 +43,9 @@ final class Claims implements AutoCloseable {
     return !gates.holds(wanted);
   }
 
-  /// Locks them all.
+  /// Acquires all needed locks.
   ///
-  /// @param waiting called now and then meanwhile; may throw
+  /// @param waiting called periodically during the wait; may throw
   synchronized void lock(Runnable waiting) {
     try {
       var _ =
@@ -66,8 +67,8 @@ final class Claims implements AutoCloseable {
     shown.note(gates, TableUses.Kind.AWAITS_USE, newest);
   }
 
-  /// Locks those that no change has yet. The transaction can end meanwhile, however long the
-  /// cluster takes.
+  /// Acquires the needed locks that no DDL holds, without waiting for DDL. The transaction can end
+  /// meanwhile, however slowly the cluster responds.
   void lockFree() {
     List<Integer> missing = missing();
     try (Gates more = new Gates(storage, LockStrength.SHARE)) {
@@ -78,7 +79,7 @@ final class Claims implements AutoCloseable {
         }
       }
     } catch (HalcyonException e) {
-      // The next statement tries again; until then the transaction may lose to a change.
+      // The next statement retries. Until then, DDL may cause a serialization failure.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("tables could not be claimed");
     }
   }

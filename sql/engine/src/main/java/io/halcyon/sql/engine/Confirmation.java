@@ -4,23 +4,25 @@ import io.halcyon.sql.catalog.SchemaConflicts;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Makes sure that the catalog is as the statement under way sees it. A lease may have passed
-/// unnoticed until something is read (docs/adr/0016). Owned by the session's thread.
+/// Verifies that the current statement's catalog is still the newest. A catalog lease may have
+/// expired unnoticed until the transaction reads something (docs/adr/0016). Owned by the session's
+/// thread.
 final class Confirmation {
   private final SchemaBoundTransaction storage;
   private final BooleanSupplier adopt;
   private boolean late;
   private boolean due;
 
-  /// @param adopt has the transaction go by the last catalog; returns whether that is another one
+  /// @param adopt switches the transaction to the latest known catalog, and returns whether it
+  ///     differs
   Confirmation(SchemaBoundTransaction storage, BooleanSupplier adopt) {
     this.storage = storage;
     this.adopt = adopt;
   }
 
-  /// Reads the catalog's version, unless something was read that would have shown a change.
+  /// Reads the catalog version, unless an earlier read would already have revealed a change.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the catalog has changed
   void unlessRead() {
     if (storage.unconfirmed() && late) {
       due = true;
@@ -30,8 +32,9 @@ final class Confirmation {
     }
   }
 
-  /// Runs a statement that changes rows, of which nothing is told before its end. What it reads
-  /// will as a rule confirm the lease, so that a `nextval()` before that need not give it up.
+  /// Runs a DML statement and defers the check to its end; the client sees no result before then.
+  /// The statement's reads usually confirm the lease, so an earlier `nextval()` need not give it
+  /// up.
   <R> R after(Supplier<R> statement) {
     if (late) {
       return statement.get();

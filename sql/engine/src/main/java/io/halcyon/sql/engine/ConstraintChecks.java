@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Checks constraints that have waited, as a statement of its own would, which may call triggers.
-/// Owned by the session's thread.
+/// Checks deferred constraints as if in a separate statement, which may fire triggers. Owned by the
+/// session's thread.
 ///
-/// @param above the context as the session has given it
-/// @param served with what functions may ask of the engine
+/// @param above the context as the SQL session supplied it
+/// @param served the same context with the engine's services
 record ConstraintChecks(EngineTransaction now, SessionContext above, SessionContext served) {
-  /// Checks all of them.
+  /// Checks all deferred constraints before the commit.
   void committing() {
     run(now.changes()::committing);
   }
@@ -44,11 +44,11 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
     now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
   }
 
-  /// Returns the ids of deferrable constraints, as `SET CONSTRAINTS` finds them: all of a name in
-  /// the first schema of the search path that has one.
+  /// Resolves names to the ids of deferrable constraints as `SET CONSTRAINTS` does: a name matches
+  /// all constraints so named in the first schema of the search path that has one.
   ///
-  /// @param searchPath the schemas to look in for a name without one
-  /// @throws SqlError if there is none of a name, or one that is to be deferred cannot be
+  /// @param searchPath the schemas to search for an unqualified name
+  /// @throws SqlError if a name matches nothing, or a constraint to defer is not deferrable
   private static List<Integer> named(
       List<List<String>> names,
       boolean deferred,

@@ -22,7 +22,7 @@ public record EngineConfig(
     long spillBytesMax,
     Duration catalogLease,
     Duration jobLease) {
-  /// Without leases.
+  /// The defaults, with catalog leases disabled.
   public static final EngineConfig DEFAULT =
       new EngineConfig(
           256L << 20,
@@ -32,7 +32,8 @@ public record EngineConfig(
           Duration.ZERO,
           Duration.ofSeconds(15));
 
-  /// Sorting takes as much as the rows again, and others need the heap, too.
+  /// The heap size is divided by this: sorting doubles the memory of the rows, and other components
+  /// need heap too.
   private static final int HEAP_PART = 4;
 
   public EngineConfig {

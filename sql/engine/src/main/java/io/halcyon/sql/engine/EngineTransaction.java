@@ -45,8 +45,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A session's transaction: the storage's, and the catalog as it sees and changes it. Owned by the
-/// session's thread.
+/// A session's SQL transaction: a storage transaction, plus the catalog as the transaction sees and
+/// edits it. Owned by the session's thread.
 final class EngineTransaction implements DdlTransaction {
   private final StoredEngine engine;
   private final SchemaBoundTransaction storage;
@@ -59,7 +59,7 @@ final class EngineTransaction implements DdlTransaction {
 
   private final OwnGates gates;
   private final Confirmation confirmation;
-  // Both are made when first needed, which a query never does.
+  // This field and the next are created lazily; a query needs neither.
   private @Nullable Changes changes;
   private @Nullable OwnDrafts drafts;
   private TransactionMode mode;
@@ -67,10 +67,10 @@ final class EngineTransaction implements DdlTransaction {
   private LayoutCache layouts;
   private int rowVersion = RowVersions.NONE;
 
-  /// Whether it has begun to change the schema.
+  /// Whether the transaction has started DDL.
   private boolean changing;
 
-  /// @param patience that of the statement under way
+  /// @param patience supplies the current statement's lock timeout
   EngineTransaction(
       StoredEngine engine,
       SchemaBoundTransaction storage,
@@ -101,20 +101,21 @@ final class EngineTransaction implements DdlTransaction {
     this.tables.joinAtShardsIf(() -> engine.storage().level() >= Fragment.JOINS_LEVEL);
   }
 
-  /// Returns the layout of a table that is read.
+  /// Registers a table as read, and returns its layout.
   private TableLayout used(long id) {
     storage.use((int) id, false, committed.snapshot());
     return layout(id);
   }
 
-  /// Returns the layout of a table that may be written.
+  /// Registers a table as possibly written, and returns its layout.
   private TableLayout written(long id) {
     storage.use((int) id, true, committed.snapshot());
     return layout(id);
   }
 
-  /// Only a serializable transaction validates its searches, and moves its snapshot up to what it
-  /// locks.
+  /// Begins a separate snapshot for a search of a table, or returns null. Only a serializable
+  /// transaction needs one, because only it validates its scans and advances its snapshot to the
+  /// rows that it locks.
   private @Nullable StorageTransaction aside(long table) {
     boolean alike =
         mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
@@ -137,7 +138,7 @@ final class EngineTransaction implements DdlTransaction {
     return storage;
   }
 
-  /// Returns the storage for what is done beside the transaction.
+  /// Returns the storage, for work outside this transaction.
   Storage beside() {
     return engine.storage();
   }
@@ -155,7 +156,7 @@ final class EngineTransaction implements DdlTransaction {
     return mode;
   }
 
-  /// Says whether anything more may be written; what has been is committed in any case.
+  /// Sets whether further writes are rejected. Earlier writes are committed in either case.
   void readOnly(boolean readOnly) {
     mode = mode.withReadOnly(readOnly);
   }
@@ -182,7 +183,7 @@ final class EngineTransaction implements DdlTransaction {
     changes().deferrals().release(name);
   }
 
-  /// A statement begins: it goes by the newest catalog that is known at its snapshot.
+  /// Starts a statement, which uses the newest catalog known at its snapshot.
   void statementBegins() {
     if (readsAnew()) {
       storage.newSnapshot();
@@ -191,7 +192,7 @@ final class EngineTransaction implements DdlTransaction {
       return;
     }
     if (changing) {
-      // Until this one, too, turns out to change the schema.
+      // Validation stays off unless this statement is DDL too.
       var _ = storage.validateReads(false);
     }
     if (readsAnew()) {
@@ -205,10 +206,11 @@ final class EngineTransaction implements DdlTransaction {
     var _ = adopt();
   }
 
-  /// Goes by the last catalog that is known from now on; returns whether that is another one. Not
-  /// within a change of the schema, which is judged by comparing catalogs.
+  /// Switches to the latest known catalog, and returns whether it differs from the previous one.
+  /// Must not be called during a DDL statement, whose checks compare the catalogs before and after.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001, if its own changes do not go with that
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's own DDL conflicts with that
+  ///     catalog
   boolean adopt() {
     if (goesByLatest()) {
       return false;
@@ -225,30 +227,32 @@ final class EngineTransaction implements DdlTransaction {
     return storage.latest().snapshot().version() == committed.snapshot().version();
   }
 
-  /// Moves the snapshot up to now, as far as the isolation lets it.
+  /// Advances the snapshot to the present, as far as the isolation level allows.
   void advance() {
     storage.advance(now());
     storage.catchUp();
   }
 
-  /// Returns a timestamp at which all can be read that was acknowledged before.
+  /// Returns a timestamp at which all previously acknowledged writes are visible.
   long now() {
     return engine.now();
   }
 
-  /// A statement is about to use tables: changes of their schema wait from now on until the
-  /// transaction has ended, and it waits for those under way.
+  /// Takes shared metadata locks on the tables that a statement is about to use. Waits for DDL in
+  /// progress on them; later DDL waits until the transaction ends.
   ///
-  /// @param written those of them that it may write to
-  /// @return false if one has changed: the transaction goes by another catalog then
-  /// @throws io.halcyon.sql.error.SqlError 40001, if it cannot
+  /// @param written the subset that the statement may write
+  /// @return false if a table has changed, in which case the transaction has switched to a newer
+  ///     catalog
+  /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
   boolean claim(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     List<Integer> wanted = new ArrayList<>(shared);
     wanted.addAll(Gates.ofWriters(Lists.filter(shared, written::contains)));
-    // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
-    // waiting there; nor can one go on by another catalog whose snapshot must stay.
+    // A transaction that holds or will take exclusive metadata locks must not wait for its own
+    // locks, nor for those of a transaction that may be waiting for it. A transaction whose
+    // snapshot is pinned cannot switch catalogs.
     if (mode.readOnly()
         || edit.changed()
         || gates.mayBeClosed()
@@ -269,7 +273,7 @@ final class EngineTransaction implements DdlTransaction {
     return true;
   }
 
-  /// As {@link #claim}, for a table and all that its foreign keys reach.
+  /// Like {@link #claim}, for a table and all tables that its foreign keys reach.
   boolean claimToWrite(TableDescriptor table) {
     Set<Integer> reached = snapshot().reachedFrom(table.id());
     return claim(reached, reached, false);
@@ -279,17 +283,19 @@ final class EngineTransaction implements DdlTransaction {
     return patience.get();
   }
 
-  /// Returns whether others may write to a table meanwhile, and the transaction has not.
+  /// Returns whether other transactions may write to a table concurrently and this one has not
+  /// written to it.
   boolean leavesToOthers(int table) {
     return isShared(committed.snapshot(), table)
         && !changes().touched().contains(table)
         && !gates.hasClosed(Gates.ofWriters(List.of(table)));
   }
 
-  /// Waits until no other transaction uses tables, keeps it so, and moves the snapshot up to there.
+  /// Takes exclusive metadata locks on tables, waiting until no other transaction uses them, and
+  /// then advances the snapshot.
   ///
-  /// @param onlyWriters whether their readers may go on
-  /// @param meanwhile is run before each try to keep them away
+  /// @param onlyWriters whether readers may continue
+  /// @param meanwhile runs before each lock attempt
   void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Runnable meanwhile) {
     keepOthersAway(ids, onlyWriters, patience(), meanwhile);
   }
@@ -311,12 +317,12 @@ final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Routers of older releases lock no write gates.
+  /// Routers of older releases do not take the writers' lock.
   private List<Integer> writeGates(List<Integer> tables) {
     return engine.storage().level() >= CatalogLevel.INCREMENTAL ? Gates.ofWriters(tables) : tables;
   }
 
-  /// Returns the gates that must be closed for the changes of the catalog to commit.
+  /// Returns the metadata locks that must be held exclusively to commit the catalog changes.
   private List<Integer> concernedGates() {
     Set<Integer> forReaders = Concerned.forReaders(committed.snapshot(), snapshot());
     Set<Integer> all = Concerned.tables(committed.snapshot(), snapshot());
@@ -325,18 +331,19 @@ final class EngineTransaction implements DdlTransaction {
     return wanted;
   }
 
-  /// As {@link #keepOthersAway}, until it has committed; but it waits for a second only, and then
-  /// goes on beside the others.
+  /// Like {@link #keepOthersAway}, holding the locks until the commit. Waits for only a second, and
+  /// then proceeds without the locks.
   ///
-  /// @param expected how long it may take; soon after that the others are let in again
+  /// @param expected the expected duration of the transaction; the locks are released soon after it
   void precede(List<Integer> tables, Duration expected) {
     closeGates(tables, true, patience(), () -> {});
     gates.precede(expected);
   }
 
-  /// `LOCK TABLE`: a change of the schema that leaves tables as they are
-  /// (docs/internals/catalog-and-ddl.md#metadata-locks). Gates can be lost or given up: then it
-  /// loses to whoever has written meanwhile, or those lose who come later.
+  /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
+  /// (docs/internals/catalog-and-ddl.md#metadata-locks). If the metadata locks are lost or
+  /// released, this transaction fails if another has written meanwhile; otherwise the later writers
+  /// fail.
   void lock(List<Integer> ids, boolean nowait) {
     keepOthersAway(ids, false, nowait ? patience().withoutWaiting() : patience(), () -> {});
     var _ = adopt();
@@ -350,7 +357,7 @@ final class EngineTransaction implements DdlTransaction {
   }
 
   private void closeGates(List<Integer> tables, boolean once, Patience wait, Runnable meanwhile) {
-    // It must not wait for itself.
+    // Give up the lease and the shared locks, so that the transaction does not wait for itself.
     storage.catchUp();
     storage.giveUpClaims();
     gates.room().closeGates(tables, once, wait, meanwhile);
@@ -362,9 +369,9 @@ final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Commits, and returns the timestamp.
+  /// Commits, and returns the commit timestamp.
   ///
-  /// @param notAfter the greatest timestamp at which it may write
+  /// @param notAfter the highest allowed commit timestamp
   long commit(long notAfter) {
     if (!edit.changed()) {
       if (!gates.precedes()) {
@@ -382,12 +389,12 @@ final class EngineTransaction implements DdlTransaction {
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
       advance();
       var _ = adopt();
-      // The fence may have passed while others had their turn.
+      // The fence may have expired while other DDL committed.
       gates.room().keepLeasesAway(age);
     }
     StatisticsStore.removeOfMoved(storage, committed.snapshot(), snapshot())
         .forEach(table -> changes().outdate(table));
-    // A lock can be lost; what is validated cannot.
+    // The lock can be lost, so the version is also read with validation.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
@@ -398,14 +405,16 @@ final class EngineTransaction implements DdlTransaction {
     return at;
   }
 
-  /// After the commit, passes its changes of tablespaces on to the cluster; returns warnings.
+  /// After the commit, applies the transaction's tablespace changes to the cluster. Returns
+  /// warnings.
   List<SqlError> applyTablespaces() {
     return edit.changed()
         ? new TablespaceRules(engine.storage()).apply(committed.snapshot(), snapshot())
         : List.of();
   }
 
-  /// It would lose all the same, over a key that means nothing to its user.
+  /// Fails early with a clear error. The commit would fail anyway, but on a key that means nothing
+  /// to the user.
   private void requireSnapshotOfNewestCatalog() {
     if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
         && engine.catalog().version() != committed.snapshot().version()) {
@@ -416,7 +425,7 @@ final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Ends it, without effect unless it has committed.
+  /// Ends the transaction, rolling it back unless it has committed.
   void end() {
     if (drafts != null) {
       drafts.close();
@@ -431,12 +440,13 @@ final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Returns whether each statement has a snapshot of its own.
+  /// Returns whether each statement takes a new snapshot (READ COMMITTED).
   boolean readsAnew() {
     return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
   }
 
-  /// Returns what it knows of others; null if any read may tell it more.
+  /// Returns what the transaction has observed of other transactions; null if any read may reveal
+  /// more.
   SequenceReserves.@Nullable Knowledge knowledge() {
     return readsAnew()
         ? null
@@ -447,19 +457,20 @@ final class EngineTransaction implements DdlTransaction {
     return engine.config().statementBytesMax();
   }
 
-  /// Says whether it is one statement's, and whether that has lost before.
+  /// Chooses the locking policy, given whether the transaction is implicit and whether it is a
+  /// retry.
   void ofOneStatement(boolean one, boolean again) {
-    // A statement that is a transaction by itself is run again by the session if it loses: then it
-    // takes its turn, or it might lose for as long as others want the same rows.
+    // The session retries an autocommit statement after a serialization failure. The retry locks
+    // its rows; otherwise it could fail for as long as other transactions contend for them.
     changes().ofBlock(!one);
     tables.locks().ofTransaction(!one, readsAnew());
     tables.locks().lockNamed(!one || again);
     tables.locks().lockFound(again || (!one && readsAnew()));
   }
 
-  /// Says that it writes in steps, as functions do. So it locks rows as it comes to them, as a
-  /// block does: if it took all at the commit, side by side, it would meet in a cycle those that
-  /// have lost before and take them in turn.
+  /// Declares that the transaction writes in several steps, as functions do. It then locks rows as
+  /// it reaches them, like an explicit transaction. Locking all rows in parallel at commit could
+  /// deadlock with retries, which lock them one after another.
   void writesInSteps() {
     tables.locks().lockNamed(true);
     if (readsAnew()) {
@@ -467,7 +478,7 @@ final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Returns the numbers that were drafted for this transaction.
+  /// Returns the shadow storage ids allocated for this transaction.
   OwnDrafts drafts() {
     if (drafts == null) {
       drafts = new OwnDrafts(engine);
@@ -475,7 +486,8 @@ final class EngineTransaction implements DdlTransaction {
     return drafts;
   }
 
-  /// Returns whether a table has had no rows before this transaction, and none so far.
+  /// Returns whether a table's storage was created by this transaction and has not been written
+  /// yet.
   boolean isFresh(TableDescriptor table) {
     boolean known =
         committed.snapshot().find(table.id()) instanceof TableDescriptor before
@@ -483,7 +495,7 @@ final class EngineTransaction implements DdlTransaction {
     return !known && !changes().touched().contains(table.id());
   }
 
-  /// Goes by the newest catalog if it can; returns whether that is another one.
+  /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.
   boolean seeNewestCatalog() {
     if (mode.readAt() != null
         || callers().holdSnapshot()
@@ -494,26 +506,26 @@ final class EngineTransaction implements DdlTransaction {
     return adopt();
   }
 
-  /// Returns what makes sure that the catalog is as a statement sees it.
+  /// Returns the check that a statement's catalog is still current.
   Confirmation confirmation() {
     return confirmation;
   }
 
-  /// Returns the timestamp of the snapshot, which it takes if it has none yet.
+  /// Returns the snapshot's timestamp, taking the snapshot first if there is none.
   long readTimestamp() {
     confirmation.unlessRead();
     storage.catchUp();
     return storage.readTimestamp();
   }
 
-  /// Returns the catalog for those who look at nothing else.
+  /// Returns the catalog, verified to be current, for callers that read nothing else.
   CatalogSnapshot confirmedSnapshot() {
     confirmation.unlessRead();
     return snapshot();
   }
 
-  /// A change of the schema begins: it needs no lease, and the rows that it reads must stay so,
-  /// also under weaker isolation.
+  /// Starts DDL. The transaction gives up its catalog lease, and its reads are validated at commit
+  /// at every isolation level.
   void changesSchema() {
     if (!changing) {
       boolean unconfirmed = storage.unconfirmed();
@@ -526,7 +538,7 @@ final class EngineTransaction implements DdlTransaction {
     var _ = storage.validateReads(true);
   }
 
-  /// Reads, within a change of the schema, what need not stay so unless the isolation says it.
+  /// Within DDL, runs reads that are validated only if the isolation level requires it.
   <R extends @Nullable Object> R byIsolation(Supplier<R> reading) {
     boolean before = storage.validateReads(false);
     try {
@@ -562,7 +574,7 @@ final class EngineTransaction implements DdlTransaction {
     return layouts.layout(id);
   }
 
-  /// Returns what runs a statement's queries, over stored tables and system tables.
+  /// Returns an executor for a statement's queries over stored tables and system tables.
   Executor executor(
       Tables stored, MemoryBudget budget, PlanCache plans, @Nullable ExecutionProfile profile) {
     return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, plans, profile);
@@ -600,7 +612,7 @@ final class EngineTransaction implements DdlTransaction {
     return changes != null && changes.anyDeferred();
   }
 
-  /// Returns how many rows of each table it has changed.
+  /// Returns the number of modified rows by table id.
   Map<Integer, Long> changedRows() {
     return changes == null ? Map.of() : changes.counts();
   }

@@ -35,7 +35,7 @@ final class ExplainRunner {
   private final PhysicalClock clock;
   private final IdentityHashMap<BoundChange, OperatorProfile> changes = new IdentityHashMap<>();
 
-  /// @param profile the one that the executor fills
+  /// @param profile the profile that the executor fills
   ExplainRunner(
       EngineTransaction transaction,
       Executor executor,
@@ -118,7 +118,7 @@ final class ExplainRunner {
     }
     try (BatchSource rows = statement.open(query)) {
       while (rows.next() != null) {
-        // Only to run it.
+        // Discard the rows.
       }
     }
   }

@@ -31,10 +31,10 @@ final class Explainer {
 
   private Explainer() {}
 
-  /// What is to be shown.
+  /// The options of `EXPLAIN`.
   ///
-  /// @param verbose whether the columns that the plan gives
-  /// @param traffic whether what was asked of shards, which here stands for PostgreSQL's buffers
+  /// @param verbose whether to show the plan's output columns
+  /// @param traffic whether to show the shard requests, which replace PostgreSQL's buffer counts
   record Options(
       boolean analyze,
       boolean verbose,
@@ -43,7 +43,7 @@ final class Explainer {
       boolean summary,
       boolean traffic,
       boolean json) {
-    /// @throws SqlError for what there is not
+    /// @throws SqlError if an option is unknown, invalid or unsupported
     static Options of(MaintenanceStatement.Explain explain) {
       boolean analyze = false;
       boolean verbose = false;
@@ -134,10 +134,10 @@ final class Explainer {
     }
   }
 
-  /// What was measured.
+  /// The measured times.
   ///
-  /// @param planningNanos until the plan was known
-  /// @param executionNanos all the rest
+  /// @param planningNanos the time until the plan was complete
+  /// @param executionNanos the remaining time
   record Measured(long planningNanos, long executionNanos) {}
 
   /// Returns a plan as rows.

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The storage's failures as errors of SQL. Stateless.
+/// Translates storage failures to SQL errors. Stateless.
 final class Failed {
   private Failed() {}
 
@@ -20,10 +20,10 @@ final class Failed {
     return of(exception, _ -> null);
   }
 
-  /// @param keys describes a stored key as far as the user may see it; null for not at all
+  /// @param keys describes a stored key as far as the user may see it; returns null to hide the key
   static SqlError of(HalcyonException exception, Function<byte[], @Nullable String> keys) {
     Failure failure = exception.failure();
-    // A shard's own message has the key.
+    // The shard's own message would reveal the key.
     String message =
         failure instanceof Failure.Blocked ? "blocked by another transaction" : failure.message();
     return switch (failure) {
@@ -100,7 +100,7 @@ final class Failed {
             .put(conflict.key())
             .array();
     String place = Objects.requireNonNullElse(keys.apply(stored), "");
-    // Of a changed range, shards report the first key and no writer.
+    // For a changed range, shards report its first key and no writer.
     boolean mayBeRange =
         conflict.cause() == TxnConflict.Cause.READ_CHANGED && conflict.other().isEmpty();
     return conflict.explain(mayBeRange && place.contains("=") ? place + " or a later row" : place);

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/// Finds the row of a batch that an error is about. Rows are checked a batch at a time, so after a
+/// Finds the row of a batch that caused an error. Rows are checked a batch at a time, so after a
 /// failure the checks without side effects are repeated for each row.
 ///
-/// @param checks of one row; must not write
+/// @param checks checks one row; must not write
 record FailingRow(Consumer<Batch> checks) {
-  /// Returns the error with the place of its row as context; unchanged if no row is to blame.
+  /// Returns the error with its row's location as context; unchanged if no single row caused it.
   SqlError locate(SqlError error, Batch rows, IntFunction<String> places) {
     if (rows.size() == 1 || error.row() >= 0) {
       return error.withContext(places.apply(rows.size() == 1 ? 0 : error.row()));

@@ -22,8 +22,8 @@ public final class FedSchema {
     this.layouts = layouts;
   }
 
-  /// Returns the stored key that every change of the catalog writes, and nothing else does. It
-  /// comes before the keys of all rows.
+  /// Returns the stored key that is written by every catalog change and by nothing else. It sorts
+  /// before the keys of all rows.
   public static byte[] versionKey() {
     return CatalogStore.versionKey();
   }
@@ -36,10 +36,10 @@ public final class FedSchema {
     return layouts.snapshot();
   }
 
-  /// Returns the table of a name, as SQL has it: `orders`, `sales.orders`; and `shop.sales.orders`
-  /// for one that is not in the first database.
+  /// Returns the table with a SQL name: `orders`, `sales.orders`, or `shop.sales.orders` for a
+  /// table outside the first database.
   ///
-  /// @throws SqlError if there is none, or it is no table
+  /// @throws SqlError if the relation does not exist or is not a table
   public FedTable named(String name) {
     List<String> parts = QuotedName.parts(name);
     CatalogSnapshot seen = catalog().in(catalog().databaseNamedIn(parts).id());

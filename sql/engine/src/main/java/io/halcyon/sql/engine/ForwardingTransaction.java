@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over another one: what is not overridden is passed on as it is. Owned by one
-/// thread at a time, except {@link #cancel}.
+/// A transaction that delegates to another one, except for the methods that a subclass overrides.
+/// Owned by one thread at a time, except {@link #cancel}.
 abstract class ForwardingTransaction implements StorageTransaction {
   protected final StorageTransaction inner;
 

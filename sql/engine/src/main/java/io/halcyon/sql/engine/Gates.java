@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Locks of the gates of tables, kept by transactions of their own: so they can be given back
-/// early, be taken by another thread, and add no shard to a commit. They may be lost at any time;
-/// they decide who waits, never who is right (docs/adr/0048).
+/// A set of metadata locks on tables. Separate transactions hold the locks, so they can be released
+/// early, can be acquired by another thread, and add no shard to a commit. The locks may be lost at
+/// any time: they decide only who waits, and correctness never depends on them (docs/adr/0048).
 ///
-/// A table has two gates. All its users share the one that has the table's id; its writers also
-/// share its {@linkplain #ofWriters write gate}.
+/// A table has two locks. All its users share the one with the table's id; its writers also share
+/// the {@linkplain #ofWriters writers' lock}.
 ///
 /// Owned by one thread at a time.
 final class Gates implements AutoCloseable {
-  /// How often one who waits is asked whether to go on.
+  /// How often a waiter checks whether to keep waiting.
   private static final Duration SLICE = Duration.ofMillis(50);
 
   private final Storage storage;
@@ -39,7 +39,7 @@ final class Gates implements AutoCloseable {
     this.strength = strength;
   }
 
-  /// Returns the write gates of tables.
+  /// Returns the ids of the tables' writers' locks, which are the negated table ids.
   static List<Integer> ofWriters(List<Integer> tables) {
     return Lists.map(tables, table -> -table);
   }
@@ -60,7 +60,7 @@ final class Gates implements AutoCloseable {
     return held.containsAll(tables);
   }
 
-  /// Takes those that are free, and returns the others.
+  /// Acquires the locks that are free, and returns the others.
   List<Integer> takeFree(Collection<Integer> tables) {
     List<Integer> wanted = tables.stream().filter(table -> !held.contains(table)).toList();
     if (wanted.isEmpty()) {
@@ -75,10 +75,10 @@ final class Gates implements AutoCloseable {
     return others;
   }
 
-  /// Takes all, and waits for them as long as `goOn` says so; returns whether it has them.
+  /// Acquires all locks, waiting for as long as `goOn` returns true. Returns whether all are held.
   boolean take(Collection<Integer> tables, BooleanSupplier goOn) {
     for (int table : takeFree(tables)) {
-      // One that waits holds nothing, so that none of them is ever the victim of a deadlock.
+      // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
       StorageTransaction keeper = keeper();
       try (WaitTimer timer = storage.waitTimer()) {
         timer.waiting();
@@ -106,7 +106,7 @@ final class Gates implements AutoCloseable {
     }
   }
 
-  /// Keeps what others of the same strength have taken, which have none then.
+  /// Takes over the locks of another set of the same strength, and leaves that set empty.
   void takeOver(Gates others) {
     keepers.addAll(others.keepers);
     held.addAll(others.held);
@@ -120,7 +120,7 @@ final class Gates implements AutoCloseable {
     return keeper;
   }
 
-  /// Gives all back; they may be taken again.
+  /// Releases all locks. The object can be used again.
   @Override
   public void close() {
     keepers.forEach(StorageTransaction::rollback);

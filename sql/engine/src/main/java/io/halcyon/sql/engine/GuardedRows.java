@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Rows whose failures are errors of SQL.
+/// Rows that are read in their statement's context, with storage failures translated to SQL errors.
 record GuardedRows(
     StoredSession session, EngineTransaction now, Callers.Caller statement, Rows rows)
     implements Rows {
@@ -17,7 +17,7 @@ record GuardedRows(
     return rows.columns();
   }
 
-  /// Wraps null, which a supplier may not give.
+  /// Wraps a nullable batch, because the supplier must not return null.
   private record Next(@Nullable Batch batch) {}
 
   @Override

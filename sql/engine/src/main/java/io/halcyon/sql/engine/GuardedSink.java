@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// A sink whose failures are errors of SQL.
+/// A row sink that translates storage failures to SQL errors.
 record GuardedSink(StoredSession session, Callers callers, Callers.Caller statement, RowSink sink)
     implements RowSink {
   @Override

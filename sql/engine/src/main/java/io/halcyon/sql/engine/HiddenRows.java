@@ -8,11 +8,11 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.privilege.Authority;
 import java.util.List;
 
-/// Which errors may tell of rows that policies or privileges keep from a user. Stateless.
+/// Decides which errors may reveal rows that policies or privileges hide from a user. Stateless.
 final class HiddenRows {
   private HiddenRows() {}
 
-  /// Returns whether an error's detail may quote one.
+  /// Returns whether an error's detail may quote a hidden row.
   static boolean mayBeIn(SqlError error, CatalogView view, Authority user) {
     SqlError.Subject subject = error.subject();
     if (subject != null && subject.schema() != null && subject.table() != null) {

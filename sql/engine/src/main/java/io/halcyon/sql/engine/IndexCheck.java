@@ -11,7 +11,7 @@ import io.halcyon.sql.privilege.Authority;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.IndexEntries;
 
-/// `bt_index_check`: compares an index with its table, both as they are committed now.
+/// Runs `bt_index_check`: compares an index with its table in a current snapshot of committed data.
 record IndexCheck(StoredEngine engine, int database, StoredServices services) {
   /// @throws SqlError if they differ, or the user does not own the table
   void run(long oid, Authority authority) {

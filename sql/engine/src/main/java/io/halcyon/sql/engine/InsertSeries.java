@@ -24,29 +24,30 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs of an `INSERT` of one row, as drivers send a batch, made as one `INSERT` of all their rows:
-/// one request to each shard finds their keys free, not one for each row
+/// Executes a driver's batch of single-row `INSERT`s as one multi-row `INSERT`. The uniqueness
+/// checks then need one request per shard instead of one per row
 /// (docs/internals/sql-execution.md#batches).
 ///
-/// That is only done where the client cannot tell. If a row is refused, all is undone, and the runs
-/// are left to be made one by one.
+/// This is done only if the client cannot observe the difference. If a row is rejected, the whole
+/// insert is rolled back and the caller executes the batch one statement at a time.
 ///
-/// @param statement as it has been run last
-/// @param parameters of each run
+/// @param statement the binding of the last execution
+/// @param parameters the parameter values of each execution
 record InsertSeries(
     EngineSession session, PreparedStatement statement, List<@Nullable Object[]> parameters) {
-  /// No client can name it so.
+  /// A name that no client can use.
   private static final String SAVEPOINT = "\0series";
 
-  /// Classes of SQLSTATE that one of the rows may be to blame for, or that there are several.
+  /// The SQLSTATE classes of errors that a single row, or the combining of rows, may have caused.
   private static final Set<String> OF_ROWS = Set.of("0A", "21", "22", "23", "53", "54");
 
-  /// Returns the outcome of each run; none if nothing was done.
+  /// Returns the result of each execution; an empty list if nothing was written.
   ///
-  /// @param together runs {@link #repeated} with the parameters of all
+  /// @param together runs {@link #repeated} with the parameters of all executions
   List<Rows> run(TransactionMode.Isolation isolation, Function<@Nullable Object[], Rows> together) {
     BoundChange.Insert insert = insertOf(statement);
-    // There rows are locked, which those who sort a batch want done in its order.
+    // READ COMMITTED locks the rows, and a client that sorts its batch expects the locks in that
+    // order.
     boolean locks = isolation == TransactionMode.Isolation.READ_COMMITTED;
     if (insert == null || (locks && insert.conflict() != null)) {
       return List.of();
@@ -68,7 +69,7 @@ record InsertSeries(
     return each;
   }
 
-  /// @throws SqlError the refusal, if it has ended the transaction
+  /// @throws SqlError the original error, if it has ended the transaction
   private List<Rows> undone(SqlError refusal) {
     try {
       session.rollbackTo(SAVEPOINT);
@@ -80,7 +81,8 @@ record InsertSeries(
     return List.of();
   }
 
-  /// Returns none if it is not known which runs have had a row.
+  /// Splits the combined result by execution. Returns an empty list if it is unknown which
+  /// executions inserted a row.
   private List<Rows> apart(Rows all) {
     String tag = all.tag(0);
     boolean none = tag.equals(ChangeRunner.insertTag(0));
@@ -100,7 +102,8 @@ record InsertSeries(
     return each;
   }
 
-  /// Returns the statement that inserts the rows of so many runs, whose parameters are numbered on.
+  /// Returns a statement that inserts the rows of `runs` executions, with consecutively numbered
+  /// parameters.
   static PreparedStatement repeated(PreparedStatement statement, int runs) {
     BoundChange.Insert insert = insertOf(statement);
     if (insert == null) {
@@ -130,7 +133,7 @@ record InsertSeries(
         : BoundTrees.replaceChildren(expression, child -> numberedOn(child, before));
   }
 
-  /// Returns the insert that a statement is, if its runs can be made together; else null.
+  /// Returns the statement's insert if its executions can be combined; otherwise null.
   static BoundChange.@Nullable Insert insertOf(PreparedStatement statement) {
     if (!(statement.meaning()
             instanceof PreparedStatement.OfChange(BoundChange.Insert insert, var beside))
@@ -150,14 +153,14 @@ record InsertSeries(
             && UserCalls.in(all).isEmpty()
             && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
             && !Lists.any(shared, each -> BoundTrees.has(each, BoundExpression.Parameter.class))
-            // A row could refer to a later one.
+            // A row could reference a later row of the batch.
             && !statement.catalog().partitions().refersToItself(table)
             && (insert.conflict() == null || upsertsInAnyOrder(insert, insert.conflict(), table));
     return apart ? insert : null;
   }
 
-  /// An upsert of many rows inserts first, and then updates: so no row may make a key free for
-  /// another. Nor could it be told which runs have returned a row.
+  /// A multi-row upsert inserts first and updates afterwards, so no row may free a unique key for
+  /// another. `RETURNING` rows could not be attributed to their executions.
   private static boolean upsertsInAnyOrder(
       BoundChange.Insert insert, BoundChange.Conflict conflict, TableDescriptor table) {
     if (insert.returning().given() || table.partitioned()) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the triggers of a view for the rows that a change is about
+/// Fires a view's `INSTEAD OF` triggers for the rows that a DML operation affects
 /// (docs/internals/catalog-and-ddl.md#views). Owned by the session's thread.
 final class InsteadRunner {
   private final BoundChange change;
@@ -48,10 +48,10 @@ final class InsteadRunner {
     this.triggers = transaction.changes().asReplica() ? List.of() : view.insteadOf(event);
   }
 
-  /// Has some rows of the change's source dealt with.
+  /// Fires the triggers for a batch of source rows.
   ///
-  /// @return what `RETURNING` is over: the rows as the triggers have given them back, and what the
-  ///   source has beside
+  /// @return the input of `RETURNING`: the rows that the triggers returned, followed by the
+  ///     source's other columns
   Batch run(Batch source) {
     List<@Nullable Vector> values = values(source);
     List<@Nullable Object[]> done = new ArrayList<>();
@@ -73,7 +73,7 @@ final class InsteadRunner {
     return Batches.beside(rows, beside.select(kept, done.size()));
   }
 
-  /// Returns what the columns are to be; null for NULLs.
+  /// Returns the new values of each column; a null entry stands for all NULLs.
   private List<@Nullable Vector> values(Batch source) {
     List<@Nullable Vector> values = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
@@ -101,7 +101,8 @@ final class InsteadRunner {
     return values;
   }
 
-  /// Each trigger gets the new row from the one before; null means that the row does not count.
+  /// Passes each trigger's result to the next as the new row. Returns null if a trigger skips the
+  /// row.
   private @Nullable Object @Nullable [] fire(
       @Nullable Object @Nullable [] old, @Nullable Object @Nullable [] first) {
     @Nullable Object[] now = first;

@@ -31,15 +31,15 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Carries a job on for as long as it has its lease (docs/adr/0050).
+/// Runs a schema change job for as long as this process holds its lease (docs/adr/0050).
 ///
-/// The statement is run twice. The first time is a *rehearsal*, which is rolled back and tells what
-/// is to be done with the rows. When an {@link OnlinePass} has done that, the statement is run for
-/// good, in a short transaction that takes the draft over and ends the job. So all that a job needs
-/// to know of its statement is the text, and whatever else has changed in the catalog meanwhile is
-/// heeded. Owned by one thread.
+/// The statement runs twice. The first run is a *dry run*, which is rolled back and yields the
+/// backfill plan. After an {@link OnlinePass} has done the backfill, the statement runs again in a
+/// short transaction that publishes the shadow table or index and ends the job. A job therefore
+/// needs only the statement's text, and respects other catalog changes made in the meantime. Owned
+/// by one thread.
 final class JobAttempt implements AutoCloseable {
-  /// How often the work may be begun anew, and how often its last transaction may lose.
+  /// The limits on starts of the backfill and on serialization failures of the final transaction.
   private static final int BEGINNINGS_MAX = 5;
 
   private static final int LOSSES_MAX = 30;
@@ -55,7 +55,7 @@ final class JobAttempt implements AutoCloseable {
   private final List<Integer> positions;
   private final List<StoredServices> served = new ArrayList<>();
 
-  /// What was done so far is of no use: its tables are others by now, or it is too old.
+  /// Signals that the work so far is unusable, because its tables have changed or it is too old.
   private static final class Outdated extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -64,10 +64,10 @@ final class JobAttempt implements AutoCloseable {
     }
   }
 
-  /// @param digest of the work, in the catalog before
+  /// @param digest the digest of the backfill plan in the catalog before the statement
   private record Rehearsal(RowWork work, String digest, CheckpointKeys keys) {}
 
-  /// @param working called now and then; may throw
+  /// @param working called periodically; may throw
   JobAttempt(StoredEngine engine, JobLease lease, Runnable working) {
     Job job = lease.job();
     BooleanSupplier ends =
@@ -88,9 +88,9 @@ final class JobAttempt implements AutoCloseable {
 
   /// Returns when the job has succeeded.
   ///
-  /// @throws SqlError if the statement fails; 40001 if it has only been interrupted
-  /// @throws HalcyonException likewise, by its failure
-  /// @throws JobLease.Lost if the job is not this one's any more
+  /// @throws SqlError if the statement fails; 40001 if the job was only interrupted
+  /// @throws HalcyonException likewise, depending on its failure
+  /// @throws JobLease.Lost if this process no longer owns the job
   void run() {
     JobRun.Checkpoint from = engine.storage().boundsLoads() ? lease.run().checkpoint() : null;
     if (from == null) {
@@ -152,14 +152,14 @@ final class JobAttempt implements AutoCloseable {
           ? new Outdated("the changes that it needed were garbage collected, or too many")
           : e;
     } catch (SqlError e) {
-      // Rows of another schema may seem wrong.
+      // The error may only be due to rows written under a newer schema.
       requireCurrent(rehearsal, engine.catalog());
       throw e;
     }
     rehearsal.keys().discard(engine.storage());
   }
 
-  /// Returns null if there is nothing to be done beside a transaction by now.
+  /// Does the dry run. Returns null if the statement no longer needs an online backfill.
   private @Nullable Rehearsal rehearse() {
     EngineTransaction transaction = begin();
     try {
@@ -236,7 +236,7 @@ final class JobAttempt implements AutoCloseable {
     }
   }
 
-  /// Runs the statement for good; both are null, or neither.
+  /// Runs the statement and commits it. The arguments are both null or both non-null.
   private void commit(@Nullable Rehearsal rehearsal, @Nullable OnlinePass pass) {
     EngineTransaction transaction = begin();
     try {
@@ -260,7 +260,7 @@ final class JobAttempt implements AutoCloseable {
       var _ = transaction.commit(Long.MAX_VALUE);
       engine.upkeep().changed(transaction.changes().counts());
     } catch (HalcyonException e) {
-      // Writers have waited all that time: it is not tried again.
+      // Writers were blocked for the transaction's whole lifetime, so do not retry.
       if (e.failure() instanceof Failure.TxnEnded) {
         throw Failed.of(e);
       }
@@ -280,7 +280,7 @@ final class JobAttempt implements AutoCloseable {
                 save(rehearsal, pass);
               });
     } catch (HalcyonException e) {
-      // A job may wait for longer than a transaction lives.
+      // A job may wait for longer than a transaction's lifetime.
       if (e.failure() instanceof Failure.TxnEnded) {
         throw new SqlError(
             SqlState.SERIALIZATION_FAILURE, "other transactions kept using the table");
@@ -294,7 +294,8 @@ final class JobAttempt implements AutoCloseable {
         database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> patience);
   }
 
-  /// The sequences of one run of the statement are those of the one before.
+  /// Supplies the storage ids of new sequences, so that every run of the statement gets the same
+  /// ones.
   private IntSupplier positions() {
     AtomicInteger taken = new AtomicInteger();
     return () -> {
@@ -305,7 +306,7 @@ final class JobAttempt implements AutoCloseable {
     };
   }
 
-  /// Returns the asker's session, in which names mean what they do in a catalog.
+  /// Returns the submitter's session context, with names resolved in the given catalog.
   private SessionContext served(Supplier<CatalogSnapshot> catalog) {
     StoredServices services = new StoredServices(engine, database, patience.cancelled());
     services.within(
@@ -318,7 +319,7 @@ final class JobAttempt implements AutoCloseable {
     return asker.with(services);
   }
 
-  /// Gives back advisory locks that its expressions have taken.
+  /// Releases the advisory locks that the job's expressions acquired.
   @Override
   public void close() {
     served.forEach(services -> services.locks().close());

@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The right to carry a job on, until a timestamp. A thread of its own renews it, and learns
-/// thereby whether the job was paused or cancelled. No clock is trusted: the owner writes nothing
-/// above that timestamp, and nobody takes over before it. Thread-safe.
+/// The right to run a job until a timestamp. A background thread renews the lease, and thereby
+/// notices that the job was paused or cancelled. No clock is trusted: the owner writes nothing
+/// above the expiry timestamp, and no process takes over before it. Thread-safe.
 final class JobLease implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(JobLease.class);
   private static final int RENEWALS = 6;
 
-  /// After so many takeovers without progress a job is given up: it may be what kills its routers.
+  /// A job fails after this many takeovers without progress, because it may be what crashes its
+  /// routers.
   private static final int SETBACKS_MAX = 10;
 
   private final Storage storage;
@@ -36,12 +37,12 @@ final class JobLease implements AutoCloseable {
   private final long owner;
   private final CountDownLatch over = new CountDownLatch(1);
 
-  // Written under this object's lock, as they are stored.
+  // The job and its run as last stored. Written under this object's lock.
   private volatile Job job;
   private volatile JobRun run;
   private volatile boolean lost;
 
-  /// The job is another's by now, or has ended.
+  /// Signals that another process owns the job, or that the job has ended.
   static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -87,7 +88,8 @@ final class JobLease implements AutoCloseable {
     return new JobLease(storage, length, held).kept();
   }
 
-  /// Takes a job over whose lease has passed; null if it has not, or the job has ended.
+  /// Takes over a job whose lease has expired. Returns null if the lease is valid or the job has
+  /// ended.
   static @Nullable JobLease takeOver(Storage storage, Duration length, int id) {
     return storage
         .transact(transaction -> takeOver(transaction, length, id))
@@ -139,7 +141,7 @@ final class JobLease implements AutoCloseable {
         try {
           renew(_ -> run);
         } catch (HalcyonException | Lost e) {
-          // There are more tries before it passes; the owner asks whether it is lost.
+          // More attempts follow before the lease expires, and the owner polls for its loss.
           log.atDebug().addKeyValue("problem", e.getMessage()).log("a job's lease was not renewed");
         }
       }
@@ -161,16 +163,16 @@ final class JobLease implements AutoCloseable {
     return run.until();
   }
 
-  /// @throws Lost if that is known
+  /// @throws Lost if the lease is known to be lost
   void requireHeld() {
     if (lost) {
       throw new Lost();
     }
   }
 
-  /// Returns the job as a transaction sees it, which commits only if it stays so.
+  /// Reads the job in a transaction, which then commits only if the job is unchanged.
   ///
-  /// @throws Lost if it is not this owner's there
+  /// @throws Lost if the stored job has another owner or has ended
   Job held(StorageTransaction transaction) {
     Job stored = JobStore.job(transaction, job.id());
     if (stored == null || stored.owner() != owner || stored.end() != null) {
@@ -180,10 +182,10 @@ final class JobLease implements AutoCloseable {
     return stored;
   }
 
-  /// Renews the lease, and stores how far the job is.
+  /// Renews the lease and stores the job's progress.
   ///
-  /// @param next returns that, in the transaction that stores it
-  /// @throws Lost if it is too late
+  /// @param next returns the progress, in the transaction that stores it
+  /// @throws Lost if the lease is already lost
   synchronized void renew(Function<StorageTransaction, JobRun> next) {
     Held held =
         storage.transact(transaction -> {
@@ -194,9 +196,9 @@ final class JobLease implements AutoCloseable {
     run = held.run();
   }
 
-  /// Ends the job without effect.
+  /// Marks the job as failed; its changes have no effect.
   ///
-  /// @throws Lost if it is too late
+  /// @throws Lost if the lease is already lost
   synchronized void fail(SqlError problem) {
     storage.change(transaction -> {
       JobStore.end(transaction, held(transaction), run.rows(), problem);
@@ -204,12 +206,12 @@ final class JobLease implements AutoCloseable {
     });
   }
 
-  /// The job has succeeded.
+  /// Removes the run record after the job has succeeded.
   synchronized void tidy() {
     storage.change(transaction -> JobStore.removeRun(transaction, job.id()));
   }
 
-  /// Lets the lease pass: what was sent under it may still arrive until then.
+  /// Stops renewing and lets the lease expire, because writes sent under it may arrive until then.
   @Override
   public void close() {
     over.countDown();

@@ -28,21 +28,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes of the schema that go through many rows, and outlast transactions, sessions and
-/// processes (docs/adr/0050). The session that has asked for one carries it on itself as long as it
-/// can, and waits for its end whoever does. Every process looks now and then for those whose lease
-/// has passed.
+/// Runs schema change jobs: DDL that processes many rows and outlasts transactions, sessions and
+/// processes (docs/adr/0050). The submitting session runs its job for as long as it can, and waits
+/// for the end even if another process takes over. Every process periodically looks for jobs with
+/// expired leases.
 ///
 /// Thread-safe.
 public final class Jobs implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Jobs.class);
 
-  /// How often one looks who waits for a job, and how often in a row in vain.
+  /// The interval at which a session polls its job, and the limit on consecutive failed polls.
   private static final Duration LOOK = Duration.ofMillis(250);
 
   private static final int FAILED_LOOKS_MAX = 5;
 
-  /// So often within the length of a lease each process looks for jobs.
+  /// How many times per lease duration each process looks for orphaned jobs.
   private static final int SEARCHES = 3;
 
   private final StoredEngine engine;
@@ -52,8 +52,7 @@ public final class Jobs implements AutoCloseable {
     this.engine = engine;
   }
 
-  /// Begins to carry on the jobs of processes that have ended, and to see to the upkeep. Never
-  /// blocks.
+  /// Starts the thread that resumes orphaned jobs and runs background maintenance. Never blocks.
   public void start() {
     Thread.ofVirtual().name("halcyon-sql-jobs").start(this::search);
   }
@@ -87,17 +86,17 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Runs a statement as a job, and returns when that has succeeded.
+  /// Runs a statement as a job, and returns when the job has succeeded.
   ///
-  /// @param work that it has come to just now
-  /// @param cancelled whether it is to be given up
-  /// @throws SqlError if it has not; 57P01 or 40003 if it still may
+  /// @param work the backfill plan that the statement has just produced
+  /// @param cancelled whether to cancel the job
+  /// @throws SqlError if the job has not succeeded; 57P01 or 40003 if it still may
   void run(Statement statement, RowWork work, Job.Asker asker, BooleanSupplier cancelled) {
     run(Printer.print(statement), work.after(), work.tables(), asker, cancelled);
   }
 
-  /// @param subject what the statement changes
-  /// @param read the ids of that and of all tables whose rows count
+  /// @param subject the object that the statement changes
+  /// @param read the ids of the subject and of all tables whose rows the job depends on
   void run(
       String statement,
       Descriptor subject,
@@ -125,9 +124,9 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Stores a job that no session waits for, and runs it on a thread of its own.
+  /// Stores a job that no session waits for, and runs it on a new thread.
   ///
-  /// @param work names its tables
+  /// @param work identifies the job's tables
   void startInBackground(String statement, RowWork work, Job.Asker asker) {
     carryOnInBackground(
         JobLease.ofNew(storage(), length(), statement, work.after(), work.tables(), asker));
@@ -144,9 +143,9 @@ public final class Jobs implements AutoCloseable {
         .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
   }
 
-  /// Looks at a job, and helps it on if nobody does.
+  /// Polls a job, and takes it over if its lease has expired. Returns whether it has succeeded.
   ///
-  /// @throws SqlError what it has failed with
+  /// @throws SqlError the job's error, if it has failed
   private boolean hasSucceeded(int id, BooleanSupplier cancelled) {
     if (cancelled.getAsBoolean()) {
       storage()
@@ -178,7 +177,8 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Returns an error without its text if that may quote pinned rows: jobs are not pinned.
+  /// Returns the error without its text if the text may quote pinned rows, because job records are
+  /// not pinned.
   private Optional<SqlError> redacted(Job job, SqlError problem) {
     Job.Reach reach = job.reach();
     return reach == null || engine.catalog().tablespaces().groupsBehind(reach.read()).isEmpty()
@@ -190,7 +190,7 @@ public final class Jobs implements AutoCloseable {
                     .formatted(problem.sqlState())));
   }
 
-  /// Returns when the job has ended, or is somebody's to take over.
+  /// Runs a job until it ends or must be taken over.
   ///
   /// @return the error that ended the job, if it was stored without its text
   private @Nullable SqlError carryOn(JobLease lease, BooleanSupplier cancelled) {
@@ -213,7 +213,7 @@ public final class Jobs implements AutoCloseable {
         lease.fail(redacted.orElse(problem));
         unstored = redacted.isPresent() ? problem : null;
       }
-      // Not the message, which may tell of rows.
+      // Do not log the message, which may quote rows.
       log.atInfo()
           .addKeyValue("job", job.id())
           .addKeyValue(
@@ -254,17 +254,17 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Returns whether a problem is the cluster's, not the statement's.
+  /// Returns whether an error is transient: caused by the cluster, not by the statement.
   private static boolean isPassing(SqlError problem) {
     return problem.sqlState().startsWith("40")
         || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
         || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);
   }
 
-  /// `PAUSE JOB`, `RESUME JOB`, `CANCEL JOB`: at once, whatever becomes of the session's
-  /// transaction.
+  /// Runs `PAUSE JOB`, `RESUME JOB` or `CANCEL JOB`. It takes effect immediately, independently of
+  /// the session's transaction.
   ///
-  /// @throws SqlError 42704 if the user knows of no such job, 55000 if it has ended
+  /// @throws SqlError 42704 if no such job is visible to the user, 55000 if the job has ended
   void control(MaintenanceStatement.ControlJob order, Authority user, String name) {
     storage()
         .change(transaction -> {
@@ -286,8 +286,8 @@ public final class Jobs implements AutoCloseable {
         });
   }
 
-  /// Its run is left for whoever finds that its lease has passed: to remove it might lose to a
-  /// renewal.
+  /// Leaves the run record to the process that finds its lease expired, because removing it here
+  /// could conflict with a renewal.
   private void cancel(StorageTransaction transaction, Job job, String message) {
     if (job.end() == null) {
       long rows =
@@ -299,7 +299,7 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Returns the jobs that a user has asked for; all to a superuser.
+  /// Returns the jobs that a user has submitted; all jobs for a superuser.
   List<JobReport> reports(Authority user, String name) {
     return storage()
         .look(transaction -> {
@@ -340,7 +340,7 @@ public final class Jobs implements AutoCloseable {
     return closed.getCount() == 0;
   }
 
-  /// Leaves this process's jobs to others. Never blocks.
+  /// Stops running jobs, so that other processes take them over. Never blocks.
   @Override
   public void close() {
     closed.countDown();

@@ -14,8 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Layouts of the tables of one version of the catalog, made when they are first asked for.
-/// Thread-safe.
+/// Caches the table layouts of one catalog version, and builds them on first use. Thread-safe.
 final class LayoutCache {
   private final CatalogView view;
   private final SessionContext session;
@@ -23,7 +22,7 @@ final class LayoutCache {
   private final AtomicReference<IdMap<TableLayout>> layouts;
   private final Map<Integer, LayoutCache> byDatabase = new ConcurrentHashMap<>();
 
-  /// @param session whose settings texts in the catalog are read with
+  /// @param session supplies the settings for parsing the SQL texts in the catalog
   LayoutCache(CatalogSnapshot snapshot, SessionContext session) {
     this(snapshot, session, new AtomicReference<>(IdMap.empty()), IdMap.empty());
   }
@@ -39,8 +38,7 @@ final class LayoutCache {
     this.session = session;
   }
 
-  /// Returns layouts for a changed version of the catalog; those of tables that are the same are
-  /// kept.
+  /// Returns a cache for a changed catalog version. It reuses the layouts of unchanged tables.
   LayoutCache over(CatalogSnapshot changed) {
     IdMap<TableLayout> kept = cached();
     for (int id : snapshot().changedIds(changed)) {
@@ -52,8 +50,8 @@ final class LayoutCache {
     return new LayoutCache(changed, session, new AtomicReference<>(kept), IdMap.empty());
   }
 
-  /// As {@link #over}, for an uncommitted version: tables are compared only when they are used, so
-  /// that each statement of a migration does not pay for all before it.
+  /// Like {@link #over}, for an uncommitted version. Tables are compared only when they are used,
+  /// so that each statement of a migration does not pay for all earlier ones.
   LayoutCache editedAs(CatalogSnapshot changed) {
     return new LayoutCache(changed, session, new AtomicReference<>(IdMap.empty()), cached());
   }
@@ -62,8 +60,8 @@ final class LayoutCache {
     return Objects.requireNonNull(layouts.get());
   }
 
-  /// Returns the same as it is seen in a database; the same object each time. Layouts are to be
-  /// asked of that: the texts of a table are read with the names of its database.
+  /// Returns this cache as seen from a database; the same object each time. Get layouts from the
+  /// result, because a table's SQL texts are resolved in its own database.
   ///
   /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
   LayoutCache in(int database) {
@@ -92,7 +90,7 @@ final class LayoutCache {
         .getOrDefault(table, made);
   }
 
-  /// Returns the layout of a table that may differ from the catalog's; it is not kept.
+  /// Builds an uncached layout for a descriptor that may differ from the catalog's.
   TableLayout make(TableDescriptor table) {
     RelationDescriptor relation = table.relation(view.snapshot().schemaName(table.schema()));
     return TableLayout.of(table, RowExpressions.over(view, session, relation), session);

@@ -6,12 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/// A promise that the catalog stays at one version up to a timestamp: transactions that read and
-/// commit at or below it need not read the version.
+/// A guarantee that the catalog stays at one version up to a timestamp. Transactions that read and
+/// commit at or below that timestamp need not read the version.
 ///
 /// Thread-safe and free of monitors, because every statement uses it. {@link CatalogLeases} orders
-/// the calls of `extend`, `close` and `revoke`. Users announce themselves before they check a flag,
-/// and the owner sets the flag before it looks for users, so one always sees the other.
+/// the calls of `extend`, `close` and `revoke`. Users register before they check a flag, and the
+/// owner sets the flag before it looks for users, so at least one side sees the other.
 final class Lease {
   private final LayoutCache layouts;
   private final long since;
@@ -23,8 +23,8 @@ final class Lease {
   private volatile boolean revoked;
 
   /// @param readAt the timestamp at which the version was read
-  /// @param expiry the last timestamp for which it is promised
-  /// @param takenNanos local time just before it was asked for
+  /// @param expiry the last timestamp that the lease covers
+  /// @param takenNanos the local time just before the lease was requested
   record Term(long readAt, long expiry, long takenNanos) {}
 
   Lease(LayoutCache layouts, Term term) {
@@ -41,7 +41,7 @@ final class Lease {
     return layouts.snapshot().version();
   }
 
-  /// Returns from which timestamp on the version is known to be current.
+  /// Returns the earliest timestamp at which the version is known to be current.
   long since() {
     return since;
   }
@@ -50,8 +50,8 @@ final class Lease {
     return term;
   }
 
-  /// Returns up to which timestamp the version is current. Ask after a read, or after {@link
-  /// #beginCommit}: the answer drops when the lease is revoked.
+  /// Returns the last timestamp at which the version is current. Call it after a read or after
+  /// {@link #beginCommit}, because the value drops when the lease is revoked.
   long until() {
     return revoked ? term.readAt() : term.expiry();
   }
@@ -60,13 +60,13 @@ final class Lease {
     term = later;
   }
 
-  /// Counts a user; returns false if the lease is closed.
+  /// Registers a user; returns false if the lease is closed.
   boolean enter() {
     return countUnless(users, () -> closed);
   }
 
-  /// Keeps the stored lease in place until {@link #endCommit}; returns false, and does not, if it
-  /// is revoked.
+  /// Keeps the stored lease in place until {@link #endCommit}. Returns false, without effect, if
+  /// the lease is revoked.
   boolean beginCommit() {
     return countUnless(commits, () -> revoked);
   }
@@ -88,7 +88,7 @@ final class Lease {
     return commits.get() > 0;
   }
 
-  /// Keeps the claims of a user, to be locked if the lease ends before the user has left.
+  /// Registers a user's metadata locks, to be acquired if the lease ends before the user leaves.
   void shelter(Claims claims) {
     sheltered.add(claims);
   }

@@ -7,7 +7,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a query that may lock them, which it does as they are fetched.
+/// The rows of a query that may lock rows. It locks them as they are fetched.
 record LockingRows(QueryRows rows, LockRows locks) implements Rows {
   @Override
   public List<OutputColumn> columns() {

@@ -14,27 +14,30 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What a statement has lost that is a transaction by itself, and what it does about that when it
-/// is run again (docs/internals/two-phase-commit.md#contention).
+/// Tracks the serialization failures of an autocommit statement, and escalates its retries to a
+/// metadata lock (docs/internals/two-phase-commit.md#contention).
 ///
-/// Locks of rows do not help one that has scanned a table: any write to it may make it lose, for as
-/// long as there are writers. It is given precedence at the table's gate. That costs everybody
-/// something, so only once its losses have cost more.
+/// Row locks do not help a statement that has scanned a table: any write to the table can abort it,
+/// for as long as there are writers. The retry therefore locks the table exclusively. That delays
+/// all other users, so it happens only after the failed attempts have cost more.
 ///
 /// Owned by the session's thread.
 final class Losses {
-  /// Precedence is given after so many losses to scanned tables, if they have taken so long.
+  /// Escalate after this many conflicts on scanned tables, if the failed attempts took at least the
+  /// time below.
   private static final int LOSSES_MIN = 2;
 
   private static final Duration LOST_MIN = Duration.ofSeconds(1);
 
-  /// And after so many, however short they were: there are few tries left.
+  /// Escalate after this many conflicts however short the attempts were, because few retries
+  /// remain.
   private static final int LOSSES_MAX = 7;
 
-  /// Others are not kept waiting for a statement that takes longer.
+  /// Do not block other transactions for a statement that takes longer than this.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
-  /// Unless it changes so many of the table's rows: locks of these would keep them waiting, too.
+  /// A higher limit applies if the statement modifies this many rows, because its row locks would
+  /// block the others too.
   private static final int MANY_ROWS = 10_000;
 
   private static final Duration RUN_MAX_OF_MANY_ROWS = Duration.ofMinutes(1);
@@ -45,7 +48,7 @@ final class Losses {
   private int count;
   private boolean manyRows;
   private Duration lost = Duration.ZERO;
-  // Not the last: a later attempt may lose early.
+  // The longest attempt, not the last one: a later attempt may fail early.
   private Duration longest = Duration.ZERO;
   private long begunNanos;
 
@@ -53,17 +56,17 @@ final class Losses {
     this.clock = clock;
   }
 
-  /// The next transaction does again what has lost.
+  /// Marks the next transaction as a retry.
   void runsAgain() {
     again = true;
   }
 
-  /// Returns whether the transaction under way does again what has lost.
+  /// Returns whether the current transaction is a retry.
   boolean again() {
     return again;
   }
 
-  /// A transaction begins.
+  /// Records the start of a transaction, and resets the state unless it is a retry.
   void begins() {
     if (!again) {
       tables.clear();
@@ -79,7 +82,8 @@ final class Losses {
     again = false;
   }
 
-  /// Takes note of how the transaction under way has failed, and returns its error with advice.
+  /// Records a failure of the current transaction, and returns its error, with a hint if a scan
+  /// caused it.
   SqlError explained(SqlError error, HalcyonException exception, EngineTransaction now) {
     TxnConflict conflict =
         switch (exception.failure()) {
@@ -108,13 +112,13 @@ final class Losses {
             .formatted(table.name()));
   }
 
-  /// Has the users of tables wait for a transaction whose statement begins, if that is due.
+  /// At the start of a statement, locks the contended tables exclusively if escalation is due.
   void takePrecedence(EngineTransaction now, SessionContext context) {
     boolean due = count >= LOSSES_MAX || (count >= LOSSES_MIN && lost.compareTo(LOST_MIN) >= 0);
     if (!again || !due || longest.compareTo(manyRows ? RUN_MAX_OF_MANY_ROWS : RUN_MAX) > 0) {
       return;
     }
-    // As for PostgreSQL's LOCK TABLE: who may only read keeps nobody waiting.
+    // As with PostgreSQL's LOCK TABLE, a user who may only read cannot block others.
     Authority user = Authority.of(now.snapshot(), context);
     List<Integer> own =
         tables.stream()

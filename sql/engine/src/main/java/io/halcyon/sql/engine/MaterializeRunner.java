@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs `CREATE TABLE AS`, `CREATE` and `REFRESH MATERIALIZED VIEW`.
 ///
-/// One that is a transaction by itself reads a snapshot beside that, so that it neither waits for
-/// those who write meanwhile nor loses to them. Within a block, or with other statements in a
-/// message, it reads as any of these does.
+/// An autocommit statement reads from a separate snapshot, so it neither waits for concurrent
+/// writers nor conflicts with them. In an explicit transaction or a multi-statement message, it
+/// reads like any other statement.
 ///
-/// @param alone whether the statement is a transaction by itself
-/// @param parameters the values of the statement's
+/// @param alone whether the statement is an autocommit statement
+/// @param parameters the statement's parameter values
 record MaterializeRunner(
     StoredEngine engine,
     EngineTransaction now,
@@ -70,7 +70,7 @@ record MaterializeRunner(
   }
 
   /// @param within opens the query in the statement's own transaction
-  /// @param storing is handed what opens the query
+  /// @param storing stores the rows, given a supplier that opens the query
   private Rows run(
       BoundQuery query,
       boolean mayReadBeside,
@@ -100,7 +100,8 @@ record MaterializeRunner(
         .anyMatch(id -> SchemaDescriptor.isTemporary(now.snapshot().find(id)));
   }
 
-  /// Rows that are read as the isolation says, though the schema is being changed.
+  /// Rows whose reads are validated only as the isolation level requires, although the transaction
+  /// runs DDL.
   private record Unvalidated(EngineTransaction now, BatchSource rows) implements BatchSource {
     @Override
     public @Nullable Batch next() {

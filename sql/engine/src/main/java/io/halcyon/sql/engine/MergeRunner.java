@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one `MERGE`. What it writes is held back until it is done, so that the join of source and
-/// table is read a batch at a time and never meets it.
+/// Runs one `MERGE`. Its writes are deferred until it ends, so the join of source and target can be
+/// read a batch at a time without seeing them.
 final class MergeRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
@@ -40,7 +40,7 @@ final class MergeRunner {
   private final SpillingMap seen;
   private long count;
 
-  /// A clause, compiled.
+  /// A compiled `WHEN` clause.
   private record When(
       boolean matched,
       @Nullable CompiledExpression condition,
@@ -74,7 +74,7 @@ final class MergeRunner {
     return CompiledExpression.folded(expression, width, context);
   }
 
-  /// Returns what each column of the table is to be; null where it stays or the system makes it.
+  /// Returns the new value of each column; null if the column is unchanged or system-generated.
   private List<@Nullable CompiledExpression> values(BoundChange.Merge.Action action) {
     int columns = table().columns().size();
     List<@Nullable CompiledExpression> values = new ArrayList<>();
@@ -102,7 +102,7 @@ final class MergeRunner {
     return transaction.changes().triggered();
   }
 
-  /// Fires the triggers of the statement, in PostgreSQL's order.
+  /// Fires the statement-level triggers, in PostgreSQL's order.
   private void begin() {
     if (whens.stream().anyMatch(when -> when.action() instanceof BoundChange.Merge.Add)) {
       triggers().statement(table(), Event.INSERT, Set.of());
@@ -138,7 +138,7 @@ final class MergeRunner {
   }
 
   private void merge(Batch rows) {
-    // A row of the table that is there has a stored value, the last of its columns.
+    // The last column is the target row's stored value, which is NULL if no row matched.
     Vector stored = rows.columns().get(width - 1);
     boolean[] left = new boolean[rows.size()];
     Arrays.fill(left, true);
@@ -163,7 +163,7 @@ final class MergeRunner {
     }
   }
 
-  /// Returns those of some rows that a clause is for.
+  /// Returns those of the chosen rows that satisfy a clause's condition.
   private int[] meeting(When when, Batch rows, int[] chosen) {
     CompiledExpression condition = when.condition();
     if (condition == null) {
@@ -226,7 +226,7 @@ final class MergeRunner {
     }
   }
 
-  /// Returns the table's part of joined rows, with the stored values.
+  /// Returns the target table's columns of joined rows, including the stored values.
   private Batch own(Batch rows) {
     return new Batch(rows.size(), rows.columns().subList(merge.sourceWidth(), width));
   }

@@ -20,25 +20,26 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Does the work of a change of the schema while others go on writing to its table (docs/adr/0050).
+/// Backfills a shadow table or index while other transactions continue to write to the table
+/// (docs/adr/0050).
 ///
-/// The table is taken part by part, in the order of its keys. Meanwhile the keys of the rows that
-/// change are gathered, and round by round what is done is brought to a later snapshot. So at all
-/// times *the draft is what the rows before `next` come to at `at`*, and no snapshot gets old. Only
-/// for the last round, and until the commit, are writers kept away. That nobody has written after
-/// that round is validated, so a gate that is lost costs a restart and never an entry.
+/// The table is read in chunks, in key order. Meanwhile the keys of changed rows are collected, and
+/// each catch-up round brings the finished part to a later snapshot. The invariant is that *the
+/// shadow data reflects the rows before `next` as of `at`*, so no snapshot gets old. Writers are
+/// blocked only from the last round until the commit. The commit validates that nothing was written
+/// after that round, so a lost metadata lock costs a restart and never an index entry.
 ///
 /// The rounds are those of "side-file" builds: Mohan and Narang, *Algorithms for Creating Indexes
 /// for Very Large Tables Without Quiescing Updates*, 1992, section 3; the side-file is the shards'
-/// own history. Owned by one thread.
+/// MVCC history. Owned by one thread.
 final class OnlinePass implements AutoCloseable {
-  /// So few changed rows are left to the last round.
+  /// Catching up stops when a round has at most this many changed rows.
   private static final int ROWS_OF_LAST_ROUND = 200;
 
-  /// So often a pass that rests looks whether it is to end.
+  /// How often a throttled backfill checks for cancellation while it sleeps.
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /// Shards vouch for so old a timestamp without being waited for.
+  /// Shards have already resolved a timestamp this old, so a round up to it does not wait.
   private static final long LAG = HlcTimestamp.packMillis(1_000);
 
   private final StoredEngine engine;
@@ -50,18 +51,18 @@ final class OnlinePass implements AutoCloseable {
   private final KeyWatch changed;
   private final PassPace pace;
 
-  /// The first key that is still to be read; null if none is.
+  /// The first key that is still to be read; null when the whole table has been read.
   private byte @Nullable [] next;
 
   private long at;
   private long rows;
   private boolean sound = true;
 
-  /// Begins, or goes on from where somebody was who cannot write any more.
+  /// Starts a backfill, or resumes that of an earlier owner which can no longer write.
   ///
-  /// @param from null to begin
-  /// @param notAfter the greatest timestamp at which anything may be written, for now
-  /// @param working called now and then; may throw
+  /// @param from the checkpoint to resume from; null to start
+  /// @param notAfter supplies the current upper bound for write timestamps
+  /// @param working called periodically; may throw
   OnlinePass(
       StoredEngine engine,
       RowWork work,
@@ -74,7 +75,8 @@ final class OnlinePass implements AutoCloseable {
     this.work = work;
     this.working = working;
     this.pace = PassPace.of(session.services());
-    // Before the drafts are taken, because they expire unless the pass makes progress.
+    // Train before allocating the shadow storage ids, because they expire unless the backfill makes
+    // progress.
     VectorTraining training =
         from == null
             ? VectorTraining.of(
@@ -110,7 +112,8 @@ final class OnlinePass implements AutoCloseable {
     return next != null;
   }
 
-  /// Returns false if a step has failed half way: then only a checkpoint can be gone on from.
+  /// Returns false if a step has failed halfway. The backfill can then only resume from a
+  /// checkpoint.
   boolean isSound() {
     return sound;
   }
@@ -119,8 +122,8 @@ final class OnlinePass implements AutoCloseable {
     return rows;
   }
 
-  /// Takes the next part of the table, and what had changed a while before it began; rests if its
-  /// session has set a limit.
+  /// Backfills the next chunk, and catches up to shortly before the chunk began. Then sleeps if the
+  /// session has set a rate limit.
   void nextPart() {
     long begun = engine.now() - LAG;
     long since = engine.clock().monotonicNanos();
@@ -152,7 +155,7 @@ final class OnlinePass implements AutoCloseable {
     }
   }
 
-  /// Follows the changes as long as that leaves less to do.
+  /// Runs catch-up rounds for as long as they get smaller.
   void catchUp() {
     long before = Long.MAX_VALUE;
     for (long moved = reach(engine.now());
@@ -162,7 +165,7 @@ final class OnlinePass implements AutoCloseable {
     }
   }
 
-  /// Brings the draft to a snapshot or a later one; returns how many rows had changed.
+  /// Brings the shadow data to a timestamp or a later one. Returns the number of changed rows.
   private long reach(long timestamp) {
     KeyRange all = worker.rows();
     KeyRange done = next == null ? all : new KeyRange(all.start(), next, null);
@@ -178,24 +181,25 @@ final class OnlinePass implements AutoCloseable {
     return moved;
   }
 
-  /// Returns from where another can go on.
+  /// Returns a checkpoint from which another process can resume.
   ///
-  /// @param now a timestamp above all that was written so far, and below all that will be
+  /// @param now a timestamp above all writes so far and below all future ones
   JobRun.Checkpoint checkpoint(String digest, long now) {
     TableStatistics known = engine.statistics().of(work.after().id());
     return new JobRun.Checkpoint(
         digest, drafts, now, next, at, rows, known == null ? 0 : known.rows());
   }
 
-  /// Has the drafts kept for as long as a transaction lasts.
+  /// Keeps the shadow storage ids alive for as long as a transaction lasts.
   void belongTo(EngineTransaction transaction) {
     drafts.forEach(transaction.drafts()::add);
   }
 
-  /// Makes the last round, and has a transaction's catalog lead to the draft.
+  /// Runs the last round, and points a transaction's catalog to the shadow data.
   ///
-  /// @param transaction keeps others away from the work's tables, and has just run its statement
-  /// @param same the work that this has come to
+  /// @param transaction holds exclusive metadata locks on the tables, and has just run the
+  ///     statement
+  /// @param same the backfill plan that this run of the statement produced
   void conclude(EngineTransaction transaction, RowWork same) {
     var _ = reach(transaction.storage().readTimestamp());
     worker.watched().forEach(range -> transaction.storage().relyOn(range, at));

@@ -11,16 +11,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// What the functions that look at tables are to see of the change that calls them: a volatile one
-/// the rows that were changed before its own, any other none (PostgreSQL's documentation, section
-/// 38.7).
+/// Describes which writes of a DML statement must be visible to the table-reading functions that it
+/// calls. A volatile function sees the rows modified before the current one; any other function
+/// sees none (PostgreSQL's documentation, section 38.7).
 ///
-/// @param ofEarlierRows whether there are some of the first kind
-/// @param ofNoRows whether there are some of the second
+/// @param ofEarlierRows whether a volatile function reads tables
+/// @param ofNoRows whether a non-volatile function reads tables
 record Onlookers(boolean ofEarlierRows, boolean ofNoRows) {
   private static final Onlookers NONE = new Onlookers(false, false);
 
-  /// @param calls gives the ids of functions
+  /// @param calls supplies the ids of the called functions
   static Onlookers among(CatalogSnapshot catalog, Supplier<? extends Collection<Integer>> calls) {
     Onlookers found = NONE;
     if (!catalog.routines().isEmpty()) {
@@ -34,17 +34,18 @@ record Onlookers(boolean ofEarlierRows, boolean ofNoRows) {
     return found;
   }
 
-  /// Returns those among what a change sets, checks and returns.
+  /// Returns the visibility needed by the functions in a DML operation's assignments, checks and
+  /// `RETURNING`.
   static Onlookers of(CatalogSnapshot catalog, BoundChange change) {
     return among(catalog, () -> UserCalls.in(change.computed()));
   }
 
-  /// Returns those, and what triggers may call between its rows.
+  /// Like {@link #of}, including the trigger functions that may run between rows.
   static Onlookers withTriggers(CatalogSnapshot catalog, BoundChange change) {
     return of(catalog, change).and(among(catalog, () -> triggers(catalog, change)));
   }
 
-  /// Returns the functions that triggers may call between its rows.
+  /// Returns the trigger functions that may run between the rows of a DML operation.
   static List<Integer> triggers(CatalogSnapshot catalog, BoundChange change) {
     return catalog.find((int) change.target().relation().id()) instanceof TableDescriptor table
         ? catalog.routines().betweenRows(table)
@@ -55,7 +56,8 @@ record Onlookers(boolean ofEarlierRows, boolean ofNoRows) {
     return new Onlookers(ofEarlierRows || others.ofEarlierRows, ofNoRows || others.ofNoRows);
   }
 
-  /// Returns whether writes are to be held back. Where there are both kinds, the first has its way.
+  /// Returns whether writes must be deferred. If there are both kinds of function, the volatile
+  /// ones take priority.
   boolean wantWritesHeld() {
     return ofNoRows && !ofEarlierRows;
   }

@@ -16,9 +16,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a statement that are not closed yet, with its memory. They are read from the tables
-/// as they are asked for, until they are *settled*: then what is left of them is read at once, and
-/// kept in memory or in a temporary file.
+/// The open result of a statement, with the statement's memory budget. Rows are read from the
+/// tables on demand until the result is *materialized*: then all remaining rows are read at once,
+/// and buffered in memory or in a spill file.
 ///
 /// Owned by the session's thread.
 final class OpenRows implements Rows {
@@ -27,22 +27,24 @@ final class OpenRows implements Rows {
   private final Consumer<OpenRows> onClose;
   private final Queue<Batch> kept = new ArrayDeque<>();
   private @Nullable BatchSource spilled;
-  // Told when the rows before it have been taken, and from then on: to go on would leave some out.
+  // Thrown once the rows before it have been consumed, and on every later call, because continuing
+  // would skip rows.
   private @Nullable SqlError failure;
   private boolean settled;
-  // Whether a function that they call is running.
+  // Whether a read is in progress, which may re-enter through a function that the query calls.
   private boolean reading;
   private boolean held;
   private boolean closed;
 
-  /// @param budget closed with these
+  /// @param budget closed together with the rows
   OpenRows(Rows rows, MemoryBudget budget, Consumer<OpenRows> onClose) {
     this.rows = rows;
     this.budget = budget;
     this.onClose = onClose;
   }
 
-  /// As {@link #settle}; but rows that are to be locked are so only when they are fetched.
+  /// Like {@link #settle}, but the rows of a locking query are still locked only when they are
+  /// fetched.
   void settleReads() {
     if (settled || reading) {
       return;
@@ -63,7 +65,7 @@ final class OpenRows implements Rows {
     }
   }
 
-  /// Reads all that is left. A failure is kept for whoever reads on.
+  /// Reads and buffers all remaining rows. An error is saved and thrown when the reader reaches it.
   void settle() {
     if (settled || reading) {
       return;

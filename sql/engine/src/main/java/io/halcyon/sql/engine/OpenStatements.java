@@ -8,24 +8,25 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The statements of a session whose rows are not closed yet: cursors and portals.
+/// A session's statements with open results: cursors and portals.
 ///
-/// As in PostgreSQL they show what there was when they were opened, and end with the transaction or
-/// savepoint in which that happened. But a transaction's reads see all its writes, and under READ
-/// COMMITTED its latest snapshot; so before either changes, those that read tables are settled
-/// ({@link OpenRows}).
+/// As in PostgreSQL, they show the data as of their opening, and end with the transaction or
+/// savepoint in which they were opened. But a transaction's reads see all its writes, and under
+/// READ COMMITTED its latest snapshot. So before either changes, the results that read tables are
+/// materialized ({@link OpenRows}).
 ///
 /// Owned by the session's thread.
 final class OpenStatements {
-  /// @param number counts the session's statements
+  /// @param number the statement's sequence number in the session
   private record Open(OpenRows rows, long number, boolean readsTables) {}
 
-  // Of the transaction under way; those that were held beyond theirs are their cursors' business.
+  // The open results of the current transaction. `WITH HOLD` cursors own their results after the
+  // commit.
   private final List<Open> open = new ArrayList<>();
   private final Savepoints<Long> savepoints = new Savepoints<>();
   private long opened;
 
-  /// Runs a statement with memory of its own, which it holds until its rows are closed.
+  /// Runs a statement with its own memory budget, which is held until its rows are closed.
   Rows open(MemoryBudget budget, boolean readsTables, Supplier<Rows> statement) {
     if (!open.isEmpty()) {
       budget.countPages();
@@ -46,7 +47,8 @@ final class OpenStatements {
     open.removeIf(each -> each.rows() == rows);
   }
 
-  /// What the transaction sees is about to change.
+  /// Materializes the results that read tables. Call it before the transaction's view of the data
+  /// changes.
   void settle() {
     for (Open each : List.copyOf(open)) {
       if (each.readsTables()) {
@@ -71,9 +73,9 @@ final class OpenStatements {
     savepoints.release(name);
   }
 
-  /// Settles those that are to outlast the commit.
+  /// Materializes the results that must outlast the commit.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if one fails
+  /// @throws io.halcyon.sql.error.SqlError if reading one fails
   void committing() {
     for (Open each : List.copyOf(open)) {
       if (each.rows().isHeld()) {
@@ -83,9 +85,9 @@ final class OpenStatements {
     }
   }
 
-  /// Settles rows, which have nothing to do with the transaction from then on.
+  /// Materializes a result and detaches it from the transaction.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if they fail
+  /// @throws io.halcyon.sql.error.SqlError if reading it fails
   void detach(OpenRows rows) {
     rows.settle();
     rows.requireWhole();
@@ -96,7 +98,7 @@ final class OpenStatements {
     open.removeIf(each -> each.rows().isHeld());
   }
 
-  /// The transaction is over, one way or the other.
+  /// Closes the remaining results after a commit or rollback.
   void ended() {
     savepoints.clear();
     closeFrom(0);

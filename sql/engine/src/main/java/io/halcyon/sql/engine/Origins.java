@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells of which tables the columns of a query are, for clients that ask. Stateless.
+/// Finds the table column behind each output column of a query, for result metadata. Stateless.
 final class Origins {
   private Origins() {}
 
-  /// Returns the columns of a query, those that are a table's with where they come from.
+  /// Returns the columns of a query, with the origin set for each plain table column.
   static List<OutputColumn> of(BoundQuery query, CatalogSnapshot catalog) {
     List<OutputColumn> columns = new ArrayList<>();
     for (int i = 0; i < query.columns().size(); i++) {

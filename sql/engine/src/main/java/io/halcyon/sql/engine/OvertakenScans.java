@@ -24,22 +24,23 @@ import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one statement from seeing what the functions write that it calls. A transaction reads its
-/// own writes, so before a function writes to a table, what is left of the statement's open scans
-/// of it is read; a scan that begins later is refused. Owned by the session's thread.
+/// Keeps a statement from seeing the writes of the functions that it calls (Halloween protection).
+/// A transaction reads its own writes, so before a function writes to a table, the statement's open
+/// scans of that table are materialized. A scan that starts later is rejected. Owned by the
+/// session's thread.
 final class OvertakenScans {
   private final MemoryBudget memory;
   private final List<Scan> open = new ArrayList<>(0);
   private final Set<Long> written = new HashSet<>();
 
-  /// @param memory the statement's
+  /// @param memory the statement's memory budget
   OvertakenScans(MemoryBudget memory) {
     this.memory = memory;
   }
 
-  /// A function is about to write to a table.
+  /// Materializes the open scans of a table that a function is about to write.
   ///
-  /// @param asItself has the statement do some work, which may call functions of its own
+  /// @param asItself runs work in the statement's own context; that work may call functions too
   void beforeWrite(int table, Consumer<Runnable> asItself) {
     if (written.add((long) table)) {
       List.copyOf(open).stream()
@@ -48,7 +49,7 @@ final class OvertakenScans {
     }
   }
 
-  /// Returns what the statement reads tables by.
+  /// Wraps `tables` so that the statement's scans are tracked.
   Tables watching(Tables tables) {
     return new Tables() {
       @Override
@@ -122,7 +123,7 @@ final class OvertakenScans {
     private final Deque<Batch> kept = new ArrayDeque<>(0);
     private boolean reading;
     private boolean ended;
-    // Whether it would show what a function has written.
+    // Whether further reads would show a function's writes.
     private boolean spoilt;
 
     Scan(TableAccess access, BatchSource rows) {
@@ -132,8 +133,9 @@ final class OvertakenScans {
       open.add(this);
     }
 
-    /// Not if its own condition has called the function; nor if it would lock more rows than are
-    /// taken: then it will hardly be read on.
+    /// Buffers the remaining rows, except in two cases: the scan's own predicate called the
+    /// function, or the scan locks rows under a limit. The latter would lock too many rows, and is
+    /// unlikely to be read further.
     void settle() {
       boolean sparing = access.lock() != null && access.rowsMax() < Long.MAX_VALUE;
       if (!reading && !sparing) {

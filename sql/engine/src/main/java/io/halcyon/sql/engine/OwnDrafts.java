@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The drafts that one transaction fills, which may take hours: keeps them from being given up
-/// until it ends (docs/internals/catalog-and-ddl.md#bulk-loads).
+/// The shadow storage ids that one transaction fills, which may take hours. Renews them until the
+/// transaction ends, so that they are not garbage collected
+/// (docs/internals/catalog-and-ddl.md#bulk-loads).
 ///
-/// Owned by the session's thread. A thread of its own renews them.
+/// Owned by the session's thread. Renewal runs on a separate thread.
 final class OwnDrafts implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OwnDrafts.class);
   private static final Duration RENEWAL = Duration.ofMillis(StorageNumbers.LIFETIME_MILLIS / 10);
 
-  /// A session may forget its transaction, which is over by then.
+  /// Bounds the renewals in case a session leaks its transaction, which has timed out by then.
   private static final long RENEWALS_MAX = Duration.ofDays(1).dividedBy(RENEWAL);
 
   private final StoredEngine engine;
@@ -35,9 +36,9 @@ final class OwnDrafts implements AutoCloseable {
     this.engine = engine;
   }
 
-  /// Takes room for what must be remembered of their rows until the transaction ends.
+  /// Reserves memory for per-row state of the load until the transaction ends.
   ///
-  /// @throws SqlError 53200 if there is none
+  /// @throws SqlError 53200 if there is not enough memory
   void reserve(long bytes) {
     if (memory == null) {
       memory = engine.memory().statement(() -> false);
@@ -67,7 +68,7 @@ final class OwnDrafts implements AutoCloseable {
 
   void renew() {
     try {
-      // Of one that was given up the commit will hear.
+      // If an id has been abandoned, the commit will detect that.
       engine
           .storage()
           .change(transaction ->
@@ -75,12 +76,13 @@ final class OwnDrafts implements AutoCloseable {
                 var _ = StorageNumbers.keep(transaction, draft);
               }));
     } catch (HalcyonException | SqlError e) {
-      // There are more tries before they pass.
+      // More attempts follow before the ids expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("drafts were not renewed");
     }
   }
 
-  /// Those to which a catalog leads are drafts no more when the transaction commits that.
+  /// Publishes the ids that a catalog references. They stop being shadow storage when the
+  /// transaction commits.
   void publish(CatalogSnapshot catalog, StorageTransaction transaction) {
     for (int draft : numbers) {
       if (catalog.leadsTo(draft)) {

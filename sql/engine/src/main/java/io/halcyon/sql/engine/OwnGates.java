@@ -5,17 +5,18 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The gates that one transaction has closed, to keep others away from tables (docs/adr/0048).
-/// Owned by the session's thread.
+/// The exclusive metadata locks of one transaction, which keep other transactions off its tables
+/// (docs/adr/0048). Owned by the session's thread.
 final class OwnGates implements AutoCloseable {
   private final StoredEngine engine;
   private final BooleanSupplier locking;
   private @Nullable SchemaChange room;
 
-  /// If it has closed them so as not to lose to those who write rows: when it should be done.
+  /// Set if the locks were taken to escalate a retry: the time by which the transaction should be
+  /// done.
   private volatile @Nullable Long precedesUntilNanos;
 
-  /// @param locking whether the transaction waits for rows; asked by any thread
+  /// @param locking whether the transaction is waiting for row locks; called by any thread
   OwnGates(StoredEngine engine, BooleanSupplier locking) {
     this.engine = engine;
     this.locking = locking;
@@ -28,7 +29,7 @@ final class OwnGates implements AutoCloseable {
     return room;
   }
 
-  /// Returns whether any may be closed, also by a statement that has failed since.
+  /// Returns whether any lock may be held, including those of a statement that has since failed.
   boolean mayBeClosed() {
     return room != null;
   }
@@ -37,7 +38,7 @@ final class OwnGates implements AutoCloseable {
     return room != null && room.hasClosed(tables);
   }
 
-  /// They are to stay closed until it has committed, unless that takes much longer than expected.
+  /// Holds the locks until the commit, unless the transaction takes much longer than expected.
   void precede(Duration expected) {
     precedesUntilNanos = engine.clock().monotonicNanos() + expected.toNanos();
   }
@@ -46,7 +47,8 @@ final class OwnGates implements AutoCloseable {
     return precedesUntilNanos != null;
   }
 
-  /// Returns whether it may be waiting for somebody who waits at its gates. Any thread.
+  /// Returns whether the transaction may be waiting for one that waits for these locks. Any thread
+  /// may call it.
   private boolean mayBeStuck() {
     Long until = precedesUntilNanos;
     return until == null ? locking.getAsBoolean() : engine.clock().monotonicNanos() - until > 0;

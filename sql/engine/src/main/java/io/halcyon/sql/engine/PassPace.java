@@ -3,22 +3,22 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.context.SessionServices;
 import java.time.Duration;
 
-/// How many rows an {@link OnlinePass} takes at a time, and how long it rests in between. Owned by
+/// Throttles an {@link OnlinePass}: chooses the size of each chunk and the pause after it. Owned by
 /// one thread.
 final class PassPace {
-  /// Rows of each shard in a part: at first, and at most.
+  /// The initial and maximum number of rows per shard in a chunk.
   private static final int PART_ROWS_FIRST = 1 << 10;
 
   private static final int PART_ROWS_MAX = 1 << 17;
 
-  /// So many times larger than the last one may a part be.
+  /// The maximum growth factor from one chunk to the next.
   private static final int GROWTH_MAX = 8;
 
-  /// About so long a part should take: so much is lost with a crash.
+  /// The target duration of a chunk, which is also the work that a crash loses.
   private static final Duration PART_TIME = Duration.ofSeconds(4);
 
-  /// Under a limit a part has the rows of so many seconds: it is done at full speed, and others
-  /// feel that for as long as it takes.
+  /// Under a rate limit, a chunk has this many seconds' worth of rows. It runs at full speed and
+  /// slows other work meanwhile, so it must be short.
   private static final double LIMITED_PART_SECONDS = 0.5;
 
   private final int rowsPerSecond;
@@ -27,25 +27,25 @@ final class PassPace {
   /// @param rowsPerSecond 0 for no limit
   PassPace(int rowsPerSecond) {
     this.rowsPerSecond = rowsPerSecond;
-    // How many shards there are shows in the first part.
+    // The number of shards is unknown until the first chunk, so start small.
     this.partRows =
         rowsPerSecond == 0 ? PART_ROWS_FIRST : Math.clamp(rowsPerSecond / 64, 1, PART_ROWS_FIRST);
   }
 
-  /// Returns the pace that a session's `job_rows_per_second` asks for.
+  /// Returns a throttle for a session's `job_rows_per_second`.
   static PassPace of(SessionServices session) {
     String limit = session.setting("job_rows_per_second");
     return new PassPace(limit == null ? 0 : Integer.parseInt(limit));
   }
 
-  /// Returns how many rows of each shard the next part is to have.
+  /// Returns the number of rows per shard for the next chunk.
   int partRows() {
     return partRows;
   }
 
-  /// Takes note of a part, and returns how long to rest before the next.
+  /// Records a finished chunk, and returns how long to pause before the next.
   ///
-  /// @param rows of all shards
+  /// @param rows the chunk's rows on all shards
   Duration done(long rows, Duration took) {
     double larger = Math.min((double) PART_TIME.toNanos() / (took.toNanos() + 1), GROWTH_MAX);
     Duration rest = Duration.ZERO;

@@ -11,24 +11,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// How long a statement waits for others that have a table.
+/// Bounds a statement's waits for metadata locks, by `lock_timeout` and by cancellation.
 ///
-/// @param cancelled whether the statement is to end
-/// @param lockTimeoutMillis 0 for ever
+/// @param cancelled whether the statement has been cancelled
+/// @param lockTimeoutMillis 0 for no timeout
 record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
-  /// Returns what a session's settings say now.
+  /// Returns the timeout from a session's current settings.
   static Patience of(SessionServices session, PhysicalClock clock, BooleanSupplier cancelled) {
     String timeout = session.setting("lock_timeout");
     return new Patience(clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout));
   }
 
-  /// Returns that of `NOWAIT`: the first attempt that finds a table locked is the last.
+  /// Returns the timeout for `NOWAIT`: the first attempt that finds a table locked is the last.
   Patience withoutWaiting() {
     return new Patience(clock, cancelled, 1);
   }
 
-  /// Begins a wait. What is returned is to be called again and again, and throws when the wait must
-  /// end: 57014 or 55P03.
+  /// Starts a wait. The caller runs the result repeatedly; it throws 57014 or 55P03 when the wait
+  /// must end.
   Runnable begin() {
     long since = clock.monotonicNanos();
     return () -> {
@@ -41,14 +41,14 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
     };
   }
 
-  /// @throws SqlError 57014
+  /// @throws SqlError 57014 if the statement has been cancelled
   void requireUncancelled() {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();
     }
   }
 
-  /// Lets time pass between two looks.
+  /// Sleeps between two polls.
   static void pause(Duration time) {
     try {
       var _ = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);

@@ -9,11 +9,11 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Requires of rows what policies demand.
+/// Checks rows against row-level security policies.
 record PolicyChecks(List<RowChecks.Check> checks, EvaluationContext context)
     implements Consumer<Batch> {
-  /// @param rows whose first columns are the table's
-  /// @throws SqlError 42501
+  /// @param rows rows that begin with the table's columns
+  /// @throws SqlError 42501 if a row violates a policy
   @Override
   public void accept(Batch rows) {
     for (RowChecks.Check check : rows.size() == 0 ? List.<RowChecks.Check>of() : checks) {

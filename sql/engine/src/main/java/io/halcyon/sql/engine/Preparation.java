@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Finds out what a statement means in one version of the catalog, and who may run it.
+/// Binds a statement against one catalog version, and checks the user's privileges.
 ///
 /// Owned by its session; not thread-safe.
 final class Preparation {
@@ -45,7 +45,7 @@ final class Preparation {
   private final Function<RelationDescriptor, Target> targets;
   private boolean explaining;
 
-  /// @param declared types of parameters as the client has them
+  /// @param declared the parameter types that the client declared
   Preparation(List<SqlType> declared, SessionContext context, EngineTransaction within) {
     this.declared = declared;
     this.context = context;
@@ -60,7 +60,7 @@ final class Preparation {
     return of(statement).parameters();
   }
 
-  /// @throws SqlError if it means nothing, or must not be run by this user
+  /// @throws SqlError if the statement cannot be bound, or the user may not run it
   PreparedStatement of(Statement statement) {
     return switch (statement) {
       case Query query when query.intoTable() != null ->
@@ -109,7 +109,7 @@ final class Preparation {
       }
       case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
         if (!as.withData()) {
-          // A plan tells of the tables' statistics.
+          // A plan reveals the tables' statistics, so EXPLAIN needs the privileges.
           var _ = explaining ? guard.withoutPolicies() : guard.withoutRunning();
         }
         QueryBinder.Bound bound = QueryBinder.prepare(query, guard, targets, context, declared);
@@ -165,7 +165,8 @@ final class Preparation {
     };
   }
 
-  /// The engine works out the arguments; the session runs the body.
+  /// Prepares the query of a `CALL`'s arguments. The engine evaluates the arguments; the session
+  /// runs the body.
   private PreparedStatement call(RoutineStatement.CallProcedure statement) {
     BoundCall bound = BoundCall.of(statement, guard, targets, context, declared);
     FunctionDescriptor procedure =
@@ -186,8 +187,8 @@ final class Preparation {
         guard.written());
   }
 
-  /// The modes that reading and writing take exclude nothing but changes of the schema, which wait
-  /// for a table's users here, too. All others are the same: they keep the table's users away.
+  /// The modes that queries and DML take conflict only with DDL, which already waits for a table's
+  /// users. All other modes are equivalent: they block all users of the table.
   private PreparedStatement lock(DataStatement.Lock lock) {
     boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
     for (TableRef.Relation table : lock.tables()) {
@@ -233,7 +234,7 @@ final class Preparation {
         refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query(), view.id()));
   }
 
-  /// Returns what returns no rows, but depends on what names mean.
+  /// Returns a prepared statement that returns no rows but depends on name resolution.
   private PreparedStatement withoutRows(
       Statement statement, List<SqlType> parameters, PreparedStatement.Meaning meaning) {
     return new PreparedStatement(

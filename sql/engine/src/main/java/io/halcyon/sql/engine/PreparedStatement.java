@@ -34,13 +34,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A statement whose meaning is decided for one version of the catalog.
+/// A statement that is bound against one catalog version.
 ///
-/// @param declared types that were given for its first parameters
-/// @param uses what it needs privileges for
-/// @param tables ids of those that it may touch
-/// @param written those of them whose rows it may change or lock
-/// @param plans those that earlier executions have left
+/// @param declared the declared types of the first parameters
+/// @param uses the accesses that need privileges
+/// @param tables the ids of the tables that the statement may access
+/// @param written the subset whose rows it may modify or lock
+/// @param plans the plans cached by earlier executions
 record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
@@ -89,7 +89,7 @@ record PreparedStatement(
     };
   }
 
-  /// What of a session decides what names mean, and whether they may be used.
+  /// The session state that name resolution and privilege checks depend on.
   record Reader(String user, List<String> searchPath, boolean wantsPolicies) {
     private static final Reader ANY = new Reader("", List.of(), true);
 
@@ -98,28 +98,28 @@ record PreparedStatement(
     }
   }
 
-  /// What is to be done.
+  /// The bound form of a statement, with one record for each kind.
   sealed interface Meaning {}
 
-  /// @param changes what its `WITH` changes
+  /// @param changes the data-modifying CTEs
   record OfQuery(BoundQuery query, List<BoundQuery.Changed> changes) implements Meaning {}
 
-  /// @param beside what its `WITH` changes
+  /// @param beside the data-modifying CTEs
   record OfChange(BoundChange change, List<BoundQuery.Changed> beside) implements Meaning {}
 
-  /// @param changes what its `WITH` changes
+  /// @param changes the data-modifying CTEs
   record OfTableAs(
       TableStatement.CreateTableAs statement, BoundQuery query, List<BoundQuery.Changed> changes)
       implements Meaning {}
 
-  /// @param query of the materialized view
-  /// @param view its id: to its owner the name may mean another
+  /// @param query the materialized view's query
+  /// @param view the view's id, because its name may resolve differently for its owner
   record OfRefresh(TableStatement.RefreshView statement, BoundQuery query, int view)
       implements Meaning {}
 
-  /// Its tables are claimed, as for any statement; nothing else happens.
+  /// `LOCK TABLE`. In a weak mode it only takes the shared metadata locks that any statement takes.
   ///
-  /// @param exclusive ids of the tables that others are kept away from
+  /// @param exclusive the ids of the tables to lock exclusively
   record OfLock(List<Integer> exclusive) implements Meaning {}
 
   record OfSchema(Statement statement) implements Meaning {}
@@ -130,7 +130,7 @@ record PreparedStatement(
 
   record OfExplain(PreparedStatement explained, Explainer.Options options) implements Meaning {}
 
-  /// A change of the schema, or the like.
+  /// Returns a prepared DDL or utility statement.
   static PreparedStatement ofSchema(
       Statement statement, List<SqlType> declared, CatalogSnapshot catalog) {
     return withoutRows(statement, declared, catalog, new OfSchema(statement));
@@ -167,8 +167,8 @@ record PreparedStatement(
         written);
   }
 
-  /// @throws SqlError 08P01 if it has more parameters than are given; 42804 if one was made before
-  ///   its type lost a field, so that the others are not in their places
+  /// @throws SqlError 08P01 if too few parameters are given; 42804 if a value was created before
+  ///     its type lost a field, so that its fields are out of position
   void requireParameters(@Nullable Object[] given) {
     if (given.length < parameters.size()) {
       throw new SqlError(
@@ -199,7 +199,7 @@ record PreparedStatement(
         && row.types().size() > type.fields().size();
   }
 
-  /// Returns whether it reads and changes no table.
+  /// Returns whether the statement neither reads nor modifies a table.
   boolean isAlone() {
     return meaning instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
@@ -207,7 +207,8 @@ record PreparedStatement(
         && Uses.of(query).isEmpty();
   }
 
-  /// Returns whether it is a query that changes nothing, nor calls a function that may.
+  /// Returns whether the statement is a query that neither writes nor calls a function that may
+  /// write.
   boolean onlyReads() {
     return meaning instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
@@ -215,8 +216,8 @@ record PreparedStatement(
             && catalog.routines().mayWrite(UserCalls.in(query)));
   }
 
-  /// Returns whether it is a query that certainly neither writes nor locks. Even a stable function
-  /// of a user may call `pg_notify`.
+  /// Returns whether the statement is a query that certainly neither writes nor locks. Even a
+  /// stable user-defined function may call `pg_notify`.
   boolean isPureQuery() {
     return meaning instanceof OfQuery(var query, var changes)
         && statement instanceof Query
@@ -225,7 +226,7 @@ record PreparedStatement(
         && UserCalls.in(query).isEmpty();
   }
 
-  /// Returns whether it may change rows through functions that it calls, or through triggers.
+  /// Returns whether the statement may modify rows through functions or triggers.
   boolean writesInSteps() {
     Routines routines = catalog.routines();
     if (routines.isEmpty() || onlyReads()) {
@@ -234,19 +235,20 @@ record PreparedStatement(
     return isQuery() || changesViews() || callsWriters() || fires(routines::mayWrite);
   }
 
-  /// Returns whether it has a scan of some kind, itself and not in a function.
+  /// Returns whether the statement has a matching scan, not counting scans inside functions.
   boolean scans(Predicate<BoundQuery.Scan> wanted) {
     return anyPart(
         query -> ScanSearch.any(query, wanted), change -> ScanSearch.any(change, wanted));
   }
 
-  /// Returns whether it calls functions that may change or lock rows before it writes its own.
+  /// Returns whether the statement calls functions that may modify or lock rows before it writes
+  /// its own.
   boolean callsWriters() {
     return !catalog.routines().isEmpty() && calls(catalog.routines()::mayWrite);
   }
 
-  /// Tests the ids of the functions that its parts call, those of triggers before their rows
-  /// included.
+  /// Tests the ids of the functions that each part of the statement calls, including `BEFORE` row
+  /// triggers.
   private boolean calls(Predicate<Collection<Integer>> test) {
     return anyPart(
         query -> test.test(UserCalls.in(query)),
@@ -256,7 +258,7 @@ record PreparedStatement(
                 || test.test(Onlookers.triggers(catalog, change)));
   }
 
-  /// Tests the ids of the triggers' functions of each table that it may touch.
+  /// Tests the ids of the trigger functions of each table that the statement may access.
   private boolean fires(Predicate<Collection<Integer>> test) {
     return Lists.any(
         tables,
@@ -279,7 +281,7 @@ record PreparedStatement(
     };
   }
 
-  /// Returns whether it is a query that changes nothing by itself, or explains one.
+  /// Returns whether the statement is a query without data-modifying CTEs, or an `EXPLAIN` of one.
   boolean isQuery() {
     return switch (meaning) {
       case OfQuery(_, var changes) -> changes.isEmpty();
@@ -288,7 +290,7 @@ record PreparedStatement(
     };
   }
 
-  /// Returns whether it changes rows by itself, and nothing else.
+  /// Returns whether the statement is DML or has data-modifying CTEs, and is not DDL.
   boolean changesRows() {
     return switch (meaning) {
       case OfQuery(_, var changes) -> !changes.isEmpty();
@@ -297,8 +299,8 @@ record PreparedStatement(
     };
   }
 
-  /// Returns what the functions that it calls may do. A change of the schema has tables in states
-  /// that no other statement is to see.
+  /// Returns the table access allowed to the functions that the statement calls. During DDL, tables
+  /// are in intermediate states that no other statement may see.
   Reach allowed() {
     return switch (meaning) {
       case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
@@ -309,7 +311,7 @@ record PreparedStatement(
     };
   }
 
-  /// Returns whether it fails instead of waiting for a metadata lock.
+  /// Returns whether the statement fails instead of waiting for a metadata lock.
   boolean nowait() {
     return statement instanceof DataStatement.Lock lock && lock.nowait();
   }
@@ -320,7 +322,7 @@ record PreparedStatement(
         || meaning instanceof OfRefresh;
   }
 
-  /// Returns whether it, or a query of its `WITH`, changes a table directly or through views.
+  /// Returns whether the statement or one of its CTEs modifies a table, directly or through views.
   boolean targets(int table) {
     Predicate<BoundChange> ofTable = change -> change.target().relation().id() == table;
     Predicate<List<BoundQuery.Changed>> anyOfTable =
@@ -334,14 +336,15 @@ record PreparedStatement(
     };
   }
 
-  /// Returns whether the meaning is still the same.
+  /// Returns whether the binding is still valid for a catalog and session.
   boolean fits(CatalogSnapshot now, SessionContext context) {
     return meaning instanceof OfSchema
         || meaning instanceof OfAnalyze
         || (catalog.equals(now) && reader.equals(Reader.of(context)));
   }
 
-  /// Returns whether volatile functions or triggers may look at tables when it has changed rows.
+  /// Returns whether volatile functions or triggers may read tables after the statement has
+  /// modified rows.
   boolean hasOnlookers() {
     return !catalog.routines().isEmpty()
         && changesRows()

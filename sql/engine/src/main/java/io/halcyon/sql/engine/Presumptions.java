@@ -16,15 +16,18 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which of a session's statements leave it to their commits to find keys as they presume
-/// them, and makes their errors those that they would have had otherwise
-/// (docs/internals/two-phase-commit.md#blind-writes). Owned by the session's thread.
+/// Decides which of a session's statements may use blind writes, which skip the read and have the
+/// commit check a precondition. Also makes such a statement fail with the error that it would have
+/// raised after reading (docs/internals/two-phase-commit.md#blind-writes). Owned by the session's
+/// thread.
 final class Presumptions {
-  /// To be wrong costs an entry of the log, so after that so many statements ask first.
+  /// A failed precondition costs a log entry, so the session reads first for this many statements
+  /// afterwards.
   static final int WARY_STATEMENTS = 64;
 
-  /// Classes of SQLSTATE that a statement may have come to only since it went on, or that its
-  /// commit has: features, cardinality, data, constraints, conflicts, views, limits, functions.
+  /// The SQLSTATE classes that a statement may raise only because it continued past a skipped read,
+  /// or that its commit raises: features, cardinality, data, constraints, conflicts, views, limits,
+  /// functions.
   private static final Set<String> LATER = Set.of("0A", "21", "22", "23", "40", "44", "54", "P0");
 
   private final Storage storage;
@@ -34,7 +37,7 @@ final class Presumptions {
     this.storage = storage;
   }
 
-  /// A statement begins that is a transaction by itself, for the first time.
+  /// Enables blind writes for the first attempt of an autocommit statement, if it qualifies.
   void begins(PreparedStatement statement, EngineTransaction now) {
     if (!(statement.meaning() instanceof OfChange(BoundChange change, var beside))
         || !beside.isEmpty()
@@ -58,21 +61,22 @@ final class Presumptions {
     }
   }
 
-  /// Such keys could not be named in an error once the statement has given its memory back.
+  /// An error could not describe an expression key once the statement has released its memory.
   private static boolean computesKeys(IndexDescriptor index) {
     return index.unique() && Lists.any(index.parts(), part -> part.expression() != null);
   }
 
-  /// Returns what a statement fails with: that a key is taken comes before what has happened since.
+  /// Returns the error to report. A unique violation that a skipped read would have found takes
+  /// priority over later errors.
   SqlError first(SqlError error, @Nullable EngineTransaction now) {
-    // If it may have committed, the keys that are there may be its own.
+    // If the statement may have committed, the existing keys may be its own.
     if (now == null
         || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)
         || !LATER.contains(error.sqlState().substring(0, 2))) {
       return error;
     }
     if (now.changes().presumed().anyRow()) {
-      // It is run again, and reads then.
+      // The statement will be retried, and the retry reads the row.
       wary = WARY_STATEMENTS;
     }
     if (!now.changes().presumed().anyVacant()) {
@@ -94,7 +98,7 @@ final class Presumptions {
 
   private static @Nullable SqlError taken(StorageTransaction snapshot, EngineTransaction now) {
     SqlError taken = now.changes().presumed().check(snapshot);
-    // Nothing has confirmed the lease: the key's index may be gone.
+    // No read has confirmed the catalog lease, so the key's index may have been dropped.
     return taken == null || CatalogStore.version(snapshot) == now.snapshot().version()
         ? taken
         : SchemaConflicts.changedMeanwhile();

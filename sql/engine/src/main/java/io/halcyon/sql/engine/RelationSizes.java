@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How much room tables and indexes take. Rows are stored in their primary key, which counts as the
-/// table and takes none of its own. Thread-safe; blocks.
+/// Estimates the sizes of tables and indexes. Rows are stored in the primary key index, which
+/// counts as the table and has no size of its own. Thread-safe; blocks.
 record RelationSizes(Storage storage, CatalogSnapshot catalog) {
-  /// Returns bytes, estimated; null if there is no such relation, or it is temporary.
+  /// Returns the estimated size in bytes; null if the relation does not exist or is temporary.
   @Nullable Long of(long oid, Measured what) {
     Descriptor found = catalog.find((int) oid);
     if (found instanceof TableDescriptor table) {
@@ -41,7 +41,7 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
             .filter(index -> index.id() == oid && !index.primary() && what != Measured.INDEXES));
   }
 
-  /// Returns the bytes of all tables with their indexes, estimated.
+  /// Returns the estimated size in bytes of all tables and their indexes.
   long ofAll() {
     List<byte[]> prefixes = new ArrayList<>();
     for (Descriptor object : catalog.all()) {

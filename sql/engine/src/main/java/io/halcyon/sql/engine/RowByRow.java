@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Gives the rows of a change's source one by one, so that each is written before the functions are
-/// called for the next: see {@link Onlookers} and {@link VolatileCalls}.
+/// Supplies the source rows of a DML operation one at a time, so that each row is written before
+/// functions are called for the next. See {@link Onlookers} and {@link VolatileCalls}.
 record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext context) {
   private static final Batch ONE = new Batch(1, List.of());
 
@@ -28,22 +28,22 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
     return isObserved(change) || sharesStateWithWrites(change);
   }
 
-  /// Returns whether a function is to see the rows that were written before its own.
+  /// Returns whether a function must see the rows that were written before the current one.
   boolean isObserved(BoundChange change) {
     return Onlookers.of(catalog, change).ofEarlierRows()
         || (onlookers(change.source()).ofEarlierRows() && mayBeLate(change));
   }
 
-  /// Returns whether the calls that make an insert's rows must be made row by row; the rows may
-  /// still be written together.
+  /// Returns whether the calls that produce an insert's rows must be evaluated row by row. The rows
+  /// may still be written together.
   boolean sharesState(BoundChange.Insert insert) {
     return VolatileCalls.in(insert.source())
         .and(insert.values())
         .shareState(catalog.routines()::usesSequences);
   }
 
-  /// Returns whether what is evaluated as a row is written (`SET`, `RETURNING`, a trigger) takes
-  /// values from other calls of that row through a sequence or a setting.
+  /// Returns whether an expression evaluated when a row is written (`SET`, `RETURNING`, a trigger)
+  /// depends on other calls for that row through a sequence or a setting.
   private boolean sharesStateWithWrites(BoundChange change) {
     List<BoundExpression> computed = change.computed();
     List<BoundExpression> late = new ArrayList<>(computed);
@@ -60,7 +60,8 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
         || all.shareState(catalog.routines()::usesSequences);
   }
 
-  /// Returns whether the `VALUES` or the select list of an insert wait for their row's turn.
+  /// Returns whether an insert's `VALUES` or select list must be evaluated just before each row is
+  /// written.
   private boolean hasLateValues(BoundChange change) {
     if (!mayBeLate(change)) {
       return false;
@@ -93,7 +94,8 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
         && BoundTrees.allChildren(value, RowByRow::mayWait);
   }
 
-  /// Reads what the source needs of tables, and then hands out its rows.
+  /// Passes the source rows to a consumer one at a time. Unless the source can be streamed, its
+  /// table reads are completed first.
   void forEach(BoundChange change, Consumer<Batch> taker) {
     boolean late = hasLateValues(change);
     switch (change.source()) {
@@ -114,7 +116,7 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
     }
   }
 
-  /// Returns whether an insert's source has volatile calls, and cannot meet what the insert writes.
+  /// Returns whether an insert's source has volatile calls and cannot see the insert's writes.
   private boolean mayStream(BoundChange change) {
     return change instanceof BoundChange.Insert insert
         && !VolatileCalls.in(insert.source()).isEmpty()

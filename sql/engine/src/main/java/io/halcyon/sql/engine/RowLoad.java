@@ -24,23 +24,23 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Writes rows to where no committed catalog leads: to a table that the transaction has made or
-/// emptied, to an index that it makes, or in the place of a table that is empty. Few are written in
-/// the transaction, like any others. If there are many, they are loaded beside it under a number of
-/// their own, to which the catalog leads that the transaction commits (docs/adr/0025). Owned by the
-/// session's thread.
+/// Writes rows to storage that no committed catalog references: a table that the transaction has
+/// created or truncated, an index that it is building, or the replacement of an empty table. A few
+/// rows are written in the transaction as usual. Many rows are bulk-loaded outside it under a new
+/// storage id, which becomes visible when the transaction commits its catalog change
+/// (docs/adr/0025). Owned by the session's thread.
 public final class RowLoad implements AutoCloseable {
-  /// With fewer rows a load is not worth its two round trips.
+  /// With fewer rows, a bulk load is not worth its two round trips.
   static final int ROWS_MIN = 5_000;
 
-  /// A load in the place of a table is a change of the schema, which others may lose to: it is for
-  /// what would hardly fit into a transaction.
+  /// Replacing an empty table is DDL, which may abort other transactions. It is therefore used only
+  /// for loads that would hardly fit into a transaction.
   private static final int ROWS_MIN_TO_REPLACE = 100_000;
 
-  /// So much is loaded however few rows it is.
+  /// This many bytes start a bulk load, however few the rows are.
   static final long GATHERED_BYTES_MAX = 16 << 20;
 
-  /// What it takes to remember a row's reference, and to look for its parent in the end.
+  /// The memory needed to remember a row's foreign key and look up its parent at the end.
   private static final int CHECK_BYTES = 256;
 
   private record Gathered(Batch rows, UnaryOperator<SqlError> explain) {}
@@ -60,7 +60,7 @@ public final class RowLoad implements AutoCloseable {
   private final Purpose purpose;
 
   private boolean mayLoad;
-  // Until there are enough.
+  // The rows buffered until there are enough for a bulk load.
   private List<Gathered> first = new ArrayList<>();
   private int count;
   private long bytes;
@@ -82,27 +82,28 @@ public final class RowLoad implements AutoCloseable {
     this.mayLoad = mayLoad(transaction, transaction.snapshot().table(table));
   }
 
-  /// A transaction sees what it has loaded, and the draft, only if its snapshot can move up.
+  /// A transaction sees its loaded rows and the shadow storage record only if its snapshot can
+  /// advance.
   static boolean mayLoad(EngineTransaction transaction, TableDescriptor table) {
     return !table.temporary()
         && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
   }
 
-  /// Returns whether rows are worth loading.
+  /// Returns whether a number of rows or bytes is worth a bulk load.
   static boolean areMany(long rows, long bytes) {
     return rows >= ROWS_MIN || bytes >= GATHERED_BYTES_MAX;
   }
 
-  /// Returns what inserts rows into a table that has none.
+  /// Returns a load that inserts rows into an empty table.
   public static RowLoad inserting(
       EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
     return new RowLoad(
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
   }
 
-  /// Returns what inserts rows into a table; null unless that is new, or seems empty, and no
-  /// function may come between its rows, no unique constraint waits, and it has no exclusion
-  /// constraint.
+  /// Returns a load that inserts rows into a table, or null. The table must be new or appear empty,
+  /// no function may run between its rows, and it must have no deferred unique constraint and no
+  /// exclusion constraint.
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
@@ -118,7 +119,7 @@ public final class RowLoad implements AutoCloseable {
     if (transaction.isFresh(table)) {
       return inserting(transaction, storage, table.id(), context);
     }
-    // Beside the transaction: those who copy a few rows each must not conflict over this look.
+    // Read outside the transaction, so that concurrent small loads do not conflict on this scan.
     boolean empty =
         !table.temporary()
             && !transaction.changes().touched().contains(table.id())
@@ -137,15 +138,15 @@ public final class RowLoad implements AutoCloseable {
     return page.keys().isEmpty() && !page.more();
   }
 
-  /// Returns what writes the rows of a table that has become another one, and has none yet. Its
-  /// conditions and foreign keys are left alone.
+  /// Returns a load that fills the new, empty storage of a rewritten table. It checks neither
+  /// constraints nor foreign keys.
   public static RowLoad rewriting(
       EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
     return new RowLoad(
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.REWRITE);
   }
 
-  /// Returns what makes the entries of an index that has none.
+  /// Returns a load that writes the entries of an empty index.
   static RowLoad filling(
       EngineTransaction transaction,
       Storage storage,
@@ -155,14 +156,15 @@ public final class RowLoad implements AutoCloseable {
     return new RowLoad(transaction, storage, table, index, context, Purpose.FILL_INDEX);
   }
 
-  /// Takes rows, as wide as the table.
+  /// Adds rows that have all of the table's columns.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if a row may not be there
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void add(Batch rows) {
     add(rows, UnaryOperator.identity());
   }
 
-  /// @param explain is given the error if these rows cannot be written, now or in a later call
+  /// @param explain adds context to the error if these rows cannot be written, in this call or a
+  ///     later one
   void add(Batch rows, UnaryOperator<SqlError> explain) {
     if (load != null || !mayLoad) {
       write(new Gathered(rows, explain));
@@ -183,7 +185,8 @@ public final class RowLoad implements AutoCloseable {
     }
   }
 
-  /// Drops the table's keys if there are none; that there are none is validated at the commit.
+  /// Drops the table's storage if it is empty, and returns whether it was. The commit validates
+  /// that it is still empty.
   private boolean giveUpEmptyTable() {
     TableDescriptor before = transaction.snapshot().table(table);
     if (!isEmpty(before, transaction.storage())) {
@@ -274,7 +277,7 @@ public final class RowLoad implements AutoCloseable {
     writeGathered();
   }
 
-  /// Writes what is left, and waits until all is there.
+  /// Writes the remaining rows, and waits until all are stored.
   public void finish() {
     TableLoad loading = load;
     if (loading == null) {

@@ -5,9 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Of which tables a transaction has read ranges, rather than single keys. Owned by its thread.
+/// Records the tables in which a transaction has scanned ranges, as opposed to reading single keys.
+/// Owned by the transaction's thread.
 final class Scans {
-  /// The numbers that their keys are stored under.
+  /// The storage ids of the scanned ranges.
   private final Set<Integer> numbers = new HashSet<>();
 
   /// @param start a range's first stored key
@@ -17,9 +18,9 @@ final class Scans {
     }
   }
 
-  /// Returns whether a key is a table's, and ranges of what it is stored with were read.
+  /// Returns whether a key belongs to a table and a range under the key's storage id was scanned.
   ///
-  /// @param key without its keyspace, as conflicts name it
+  /// @param key without its keyspace byte, as conflicts report it
   boolean cover(TableDescriptor table, byte[] key) {
     if (key.length < Integer.BYTES) {
       return false;

@@ -24,12 +24,13 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that is bound to the schema of the tables that it uses, and to no other
+/// A transaction that depends on the schema of the tables that it uses, and of no others
 /// (docs/adr/0016, 0048).
 ///
-/// It knows a version of the catalog, and up to which timestamp that is the current one: by a
-/// lease, or because it has read the version then. When it reads beyond, it reads the version
-/// again, and loses if a table that it has used has changed. A commit beyond checks the same.
+/// It knows a catalog version and the timestamp up to which that version is current, either from a
+/// lease or from reading the version. When it reads above that timestamp, it reads the version
+/// again, and fails with 40001 if a table that it has used has changed. A commit above that
+/// timestamp makes the same check.
 ///
 /// Owned by one thread at a time, except {@link #cancel}.
 final class SchemaBoundTransaction extends ForwardingTransaction {
@@ -38,14 +39,14 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Function<StorageTransaction, LayoutCache> catalogs;
   private final Claims claims;
   private final Set<Integer> used = new HashSet<>();
-  // Those of `used` that it may have written to.
+  // The subset of `used` that the transaction may have written.
   private final Set<Integer> written = new HashSet<>();
   private final ReadVersions readVersions;
   private final Scans scans = new Scans();
   private @Nullable Lease lease;
   private LayoutCache latest;
 
-  /// Up to which `latest` is current, without a lease.
+  /// Without a lease, the timestamp up to which `latest` is current.
   private long readUntil;
 
   private final Callers callers;
@@ -53,12 +54,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private boolean hasRead;
   private boolean presumes;
 
-  /// Whether a call is under way that may wait for the locks of others.
+  /// Whether a call is in progress that may wait for other transactions' locks.
   private volatile boolean locking;
 
-  /// @param database id of the one that it works in
-  /// @param catalogs returns the one that a transaction sees, without validating it
-  /// @param lease entered for this, of a catalog with that database; null to read the version now
+  /// @param database the id of the transaction's database
+  /// @param catalogs returns the catalog that a transaction sees, without validating the read
+  /// @param lease a lease already entered for this transaction, whose catalog has that database;
+  ///     null to read the version now
   /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
   SchemaBoundTransaction(
       StorageTransaction inner,
@@ -93,12 +95,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// Returns the last catalog that it knows of; the tables used so far are usable there.
+  /// Returns the latest known catalog. The tables used so far are still usable in it.
   LayoutCache latest() {
     return latest;
   }
 
-  /// Returns the table that a conflict's key belongs to, if ranges of it were read; else null.
+  /// Returns the table of a conflicting key if the transaction has scanned ranges of it; otherwise
+  /// null.
   @Nullable TableDescriptor scanned(byte[] key) {
     return used.stream()
         .map(latest.snapshot()::table)
@@ -111,20 +114,21 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return lease == null ? readUntil : lease.until();
   }
 
-  /// Returns whether a lease keeps changes of the schema away for a while yet.
+  /// Returns whether a catalog lease will block DDL for a while longer.
   boolean sheltered() {
     return lease != null && leases.lasts(lease);
   }
 
-  /// Returns whether nothing was read yet that would have shown that its lease has passed, and it
-  /// is not left to the commit to show that.
+  /// Returns whether the lease is unconfirmed: no read would have revealed its expiry, and no blind
+  /// write leaves that check to the commit.
   boolean unconfirmed() {
     return lease != null && inner.readTimestamp() == 0 && !presumes;
   }
 
-  /// Reads the version at its snapshot, and needs no lease any more.
+  /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001, if a table has changed that it has used
+  /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
+  ///     changed
   void catchUp() {
     LayoutCache now = catalogs.apply(inner).in(database);
     if (now.snapshot().version() != latest.snapshot().version()) {
@@ -140,9 +144,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// A table is read or written as a catalog has it.
+  /// Records that a table is read or written with its definition in `seen`.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed since
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the table has changed since
   void use(int table, boolean writes, CatalogSnapshot seen) {
     if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
       requireUsable(table, writes, seen, latest.snapshot());
@@ -153,12 +157,12 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// Returns whether a table is one that others know of, too.
+  /// Returns whether other sessions can see a table: it is committed and not temporary.
   static boolean isShared(CatalogSnapshot committed, int table) {
     return committed.find(table) instanceof TableDescriptor known && !known.temporary();
   }
 
-  /// Returns whether a table may still be used as an earlier catalog has it.
+  /// Returns whether a table may still be used with its definition in an earlier catalog.
   boolean isUsable(int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
     return writes ? before.sameTable(table, now) : readVersions.stillReadable(table, before, now);
   }
@@ -170,31 +174,31 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// Returns whether others may be waiting for it.
+  /// Returns whether the transaction has requested row locks, so that others may be waiting for it.
   boolean hasLocked() {
     return locks > 0;
   }
 
-  /// Returns how often it has asked for locks.
+  /// Returns the number of lock requests so far.
   long locks() {
     return locks;
   }
 
-  /// Nothing depends any more on the tables used so far.
+  /// Drops the dependency on the tables used so far.
   void forgetTables() {
     used.clear();
     written.clear();
   }
 
-  /// Keeps changes of the schema of tables away until it ends; waits for those under way.
+  /// Blocks DDL on tables until the transaction ends, and waits for DDL in progress.
   ///
-  /// @return whether it has locked anything, so that a change may have come just before
+  /// @return whether it acquired locks, in which case DDL may have committed just before
   boolean claim(Collection<Integer> tables, Patience patience) {
     if (!claims.want(tables)) {
       return false;
     }
     if (lease != null) {
-      // Before the look at the clock: the lease may be running out just now.
+      // Register before checking the clock, because the lease may be expiring right now.
       lease.shelter(claims);
       if (sheltered()) {
         return false;
@@ -203,7 +207,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     Runnable waiting = patience.begin();
     claims.lock(() -> {
       waiting.run();
-      // Waiting is not being idle.
+      // Keep the transaction from timing out as idle while it waits.
       inner.newSnapshot();
     });
     return true;
@@ -213,7 +217,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     claims.close();
   }
 
-  /// Returns whether it may be waiting for a lock of another transaction. Any thread.
+  /// Returns whether the transaction may be waiting for another transaction's lock. Any thread may
+  /// call it.
   boolean locking() {
     return locking;
   }
@@ -226,7 +231,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// What was read belongs to the catalog only if that is known to be current then.
+  /// Returns the result of a read, after making sure that the catalog was current at the read's
+  /// timestamp.
   private <R> R promised(R read) {
     keepPromise();
     return read;
@@ -306,8 +312,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  /// Not keys that may follow from what was read: one that is taken after the snapshot is a
-  /// conflict then, and no duplicate.
+  /// Refused after any read, because the keys may derive from it. A key inserted after the snapshot
+  /// must then be a serialization failure, not a unique violation.
   @Override
   public boolean presumeVacant(List<byte[]> keys) {
     boolean done = !hasRead && inner.presumeVacant(keys);

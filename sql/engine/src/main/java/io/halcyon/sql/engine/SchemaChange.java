@@ -25,19 +25,19 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps others out of the way of a change of the schema (docs/adr/0016, 0048).
+/// Keeps other transactions from conflicting with a schema change (docs/adr/0016, 0048).
 ///
-/// First a fence is stored, so that nobody takes a lease of the catalog; then this process gives
-/// its own back, and waits until the others have done the same or theirs have passed. What reads
-/// that is a snapshot `s`, which reads the version too: so the change, which writes the version,
-/// comes above `s` (T1), and above all that was done under any lease. It must commit before the
-/// fence has passed.
+/// First a fence is stored, so that no process acquires a catalog lease. Then this process releases
+/// its own lease, and waits until all other leases are released or expired. It observes that in a
+/// snapshot `s`, which also reads the catalog version. The DDL writes the version, so it commits
+/// above `s` (T1), and above everything done under any lease. It must commit before the fence
+/// expires.
 ///
-/// From then on transactions hold the gates of the tables that they use, shared. The change closes
-/// those of the tables that it concerns: it waits for who has them, and newcomers wait for it,
-/// instead of one making the other lose.
+/// Without leases, transactions hold shared metadata locks on the tables that they use. The DDL
+/// locks the affected tables exclusively: it waits for the current holders, and new transactions
+/// wait for it, instead of one aborting the other.
 ///
-/// Owned by the session's thread. A thread of its own keeps the fence up.
+/// Owned by the session's thread. A separate thread renews the fence.
 final class SchemaChange implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SchemaChange.class);
   private static final long FENCE_MILLIS = 10_000;
@@ -45,21 +45,21 @@ final class SchemaChange implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
 
-  /// For so long a fence is renewed, at most.
+  /// The longest time for which a fence is renewed.
   private static final Duration KEPT = Duration.ofHours(1);
 
-  /// So far a fence reaches beyond the usual for a slow commit, at most.
+  /// The longest extension of a fence for a slow commit.
   private static final Duration COMMIT_MAX = Duration.ofMinutes(10);
 
-  /// For so many ticks the change may wait for locks of rows while its gates are closed.
+  /// For how many ticks the DDL may wait for row locks while it holds exclusive metadata locks.
   private static final int TICKS_OF_LOCKING = 3;
 
-  /// How long newcomers are held up by a change that waits for others: at first, and at most.
+  /// The initial and maximum duration of a lock attempt, during which new transactions are blocked.
   private static final Duration TRY_MIN = Duration.ofSeconds(1);
 
   private static final Duration TRY_MAX = Duration.ofSeconds(16);
 
-  /// So many times as long they are left alone before the next try.
+  /// The pause between lock attempts, as a multiple of the attempt's duration.
   private static final int REST = 4;
 
   private final Storage storage;
@@ -74,13 +74,14 @@ final class SchemaChange implements AutoCloseable {
   private long notAfter;
   private boolean unsettled;
 
-  // Guarded by this. The fence is as it is stored; 0 if it is not.
+  // This field and the next two are guarded by this. `fence` is the stored expiry; 0 if no fence is
+  // stored.
   private final List<Gates> gates = new ArrayList<>();
   private final List<Gates> shares = new ArrayList<>();
   private long fence;
 
-  /// @param locking whether the change's transaction may be waiting for a lock, or is overdue
-  ///   (docs/internals/two-phase-commit.md#contention); asked by any thread
+  /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
+  ///     (docs/internals/two-phase-commit.md#contention); called by any thread
   SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.shown = storage.tableUses();
@@ -89,10 +90,10 @@ final class SchemaChange implements AutoCloseable {
     this.locking = locking;
   }
 
-  /// Returns when no lease holds any more; call {@link #close} after the commit.
+  /// Raises the fence, and returns when no catalog lease is valid. Call {@link #close} after the
+  /// commit.
   ///
-  /// @param age of the transaction that makes the change: one that took long to make takes long to
-  ///   commit
+  /// @param age the age of the DDL's transaction; a long transaction takes long to commit
   void keepLeasesAway(Duration age) {
     long ticks =
         HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
@@ -104,8 +105,8 @@ final class SchemaChange implements AutoCloseable {
     own.surrender();
     long pause = 1;
     long at = withoutLeases();
-    // If waiting takes most of it, it is raised again; who has passed the old one is seen by the
-    // next look.
+    // If the wait uses up most of the fence, raise it again. The next poll sees any lease acquired
+    // after the old fence expired.
     while (at == 0 || raised - at < ticks / 2) {
       if (at == 0) {
         try (WaitTimer timer = storage.waitTimer()) {
@@ -118,11 +119,13 @@ final class SchemaChange implements AutoCloseable {
       }
       at = withoutLeases();
     }
-    // Not what it is renewed to later: nobody looks whether a lease has slipped in before that.
+    // Later renewals do not extend this bound, because nothing checks whether a lease was acquired
+    // just before one.
     notAfter = raised;
   }
 
-  /// Returns whether gates have been closed, or given up on. A table's gate stops its writers too.
+  /// Returns whether exclusive locks were acquired or given up on. A table's lock also covers its
+  /// writers' lock.
   boolean hasClosed(Collection<Integer> wanted) {
     return wanted.stream().allMatch(this::hasClosed);
   }
@@ -131,22 +134,23 @@ final class SchemaChange implements AutoCloseable {
     return closed.contains(gate) || closed.contains(Gates.table(gate));
   }
 
-  /// Returns when no other transaction uses tables any more, and keeps it so until {@link #close}.
-  /// While it waits for a long one, it lets the others pass most of the time.
+  /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
+  /// While it waits for a long transaction, it backs off and lets the others run most of the time.
   ///
-  /// A change that may have something which those wait for would wait for ever: it tries once, and
-  /// then goes on. One of them will lose.
+  /// DDL that may hold a lock which those transactions need would wait forever. It therefore tries
+  /// once and then proceeds without the locks; one side will get a serialization failure.
   ///
-  /// @param tables their gates, or only their {@linkplain Gates#ofWriters write gates}
-  /// @param impatient whether to try once in any case, as when its transaction may have locked rows
-  /// @param meanwhile is run before each try
+  /// @param tables the tables' locks, or only their {@linkplain Gates#ofWriters writers' locks}
+  /// @param impatient whether to try only once in any case, as when the transaction may have locked
+  ///     rows
+  /// @param meanwhile runs before each attempt
   void closeGates(
       Collection<Integer> tables, boolean impatient, Patience patience, Runnable meanwhile) {
     if (hasClosed(tables)) {
       return;
     }
     if (Lists.any(tables, gate -> !hasClosed(gate) && hasClosed(Gates.ofWriters(List.of(gate))))) {
-      // Its own share of the table's gate would be in its way.
+      // The DDL's own shared lock on the table would block it.
       releaseShares();
     }
     boolean once = impatient || !closed.isEmpty();
@@ -192,7 +196,8 @@ final class SchemaChange implements AutoCloseable {
 
   private boolean tryToClose(List<Integer> tables, BooleanSupplier goOn) {
     Gates taken = new Gates(storage, LockStrength.UPDATE);
-    // DDL that lets readers pass is one of them, so that it still takes turns with other DDL.
+    // DDL that blocks only writers shares the table's lock like a reader, so that it still excludes
+    // other DDL.
     Gates shared = new Gates(storage, LockStrength.SHARE);
     boolean all = false;
     try {
@@ -213,7 +218,7 @@ final class SchemaChange implements AutoCloseable {
     }
   }
 
-  /// Returns when each of the gates has been seen free, or `goOn` says no.
+  /// Returns when each lock has been seen free, or `goOn` returns false.
   private void rest(List<Integer> tables, BooleanSupplier goOn) {
     List<Integer> busy = tables;
     while (!busy.isEmpty() && goOn.getAsBoolean()) {
@@ -224,11 +229,10 @@ final class SchemaChange implements AutoCloseable {
     }
   }
 
-  /// Commits the change, before its fence has passed, and returns the timestamp. If it may still
-  /// commit after this has thrown, the fence is left to pass by itself: a lease that was taken
-  /// meanwhile would not know of it.
+  /// Commits the DDL before its fence expires, and returns the timestamp. After an ambiguous commit
+  /// the fence is left to expire, because a lease acquired in the meantime would miss the DDL.
   ///
-  /// @param bound the greatest timestamp at which it may, for other reasons
+  /// @param bound a further upper bound for the commit timestamp
   long commit(StorageTransaction change, long bound) {
     try {
       return change.commit(Math.min(notAfter, bound));
@@ -250,12 +254,13 @@ final class SchemaChange implements AutoCloseable {
     return fence;
   }
 
-  /// Renews the fence, without which writers would take leases and pass by the gates. Opens these
-  /// if the change waits for a row: who has that may be waiting at them, and nobody would notice.
+  /// Renews the fence, without which writers would acquire leases and bypass the metadata locks.
+  /// Releases those locks if the DDL waits for a row: the row's holder may be waiting for them, and
+  /// deadlock detection would not notice.
   private void keep() {
     int locked = 0;
     try {
-      // A session may forget its transaction.
+      // Bounded, in case a session leaks its transaction.
       long ticks = KEPT.dividedBy(TICK);
       for (int tick = 1;
           tick < ticks && !over.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
@@ -279,7 +284,7 @@ final class SchemaChange implements AutoCloseable {
         var _ = raise(HlcTimestamp.packMillis(FENCE_MILLIS));
       }
     } catch (HalcyonException e) {
-      // There are more tries before it passes.
+      // More attempts follow before the fence expires.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was not renewed");
     }
   }
@@ -296,7 +301,7 @@ final class SchemaChange implements AutoCloseable {
     shown.forget(this);
   }
 
-  /// Returns a snapshot in which no lease holds; 0 if one does.
+  /// Returns the timestamp of a snapshot in which no lease is valid; 0 if one still is.
   private long withoutLeases() {
     return storage.look(transaction -> {
       var _ = CatalogStore.version(transaction);
@@ -307,7 +312,7 @@ final class SchemaChange implements AutoCloseable {
     });
   }
 
-  /// Opens the gates and takes the fence away.
+  /// Releases the metadata locks and removes the fence.
   @Override
   public void close() {
     over.countDown();
@@ -325,7 +330,7 @@ final class SchemaChange implements AutoCloseable {
     try {
       storage.change(transaction -> LeaseStore.removeFence(transaction, id));
     } catch (HalcyonException e) {
-      // It passes by itself.
+      // The fence will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was left behind");
     }
   }

@@ -28,19 +28,19 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a statement that changes the schema, and does its work with the rows in one of three ways:
+/// Runs a DDL statement, and processes the table's rows in one of three ways:
 ///
-/// | where | how |
+/// | case | method |
 /// |---|---|
-/// | few rows, or ones that others do not see as the transaction does | in the transaction; others wait |
-/// | many, in a block | by an {@link OnlinePass}, for as long as a transaction may live |
-/// | many, and the statement stands alone | likewise, as a job (see {@link Jobs}) |
+/// | few rows, or rows that others see differently from the transaction | in the transaction; others wait |
+/// | many rows, in an explicit transaction | by an {@link OnlinePass}, within the transaction's lifetime |
+/// | many rows, in an autocommit statement | likewise, as a job (see {@link Jobs}) |
 ///
 /// Owned by one thread.
 record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statement statement) {
 
-  /// Keeps others away from the tables whose rows the statement goes by, unless these are so many
-  /// that it will do so as late as it can.
+  /// Exclusively locks the tables whose rows the statement depends on. For a table large enough for
+  /// an online backfill, locking is postponed as long as possible.
   void makeRoom(SessionContext session) {
     if (transaction.mode().readOnly()) {
       return;
@@ -63,7 +63,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
     transaction.keepOthersAway(tables, onlyWriters, meanwhile);
   }
 
-  /// Only a serializable transaction can come to see what is loaded beside it.
+  /// Only a serializable transaction can advance its snapshot to see rows loaded outside it.
   private boolean mayGoBeside(Collection<Integer> tables) {
     return transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE
         && tables.stream().allMatch(transaction::leavesToOthers);
@@ -95,25 +95,25 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
         });
   }
 
-  /// Changes the transaction's catalog.
+  /// Applies the statement to the transaction's catalog.
   ///
-  /// @param positions gives the numbers at which new sequences count
+  /// @param positions supplies the storage ids of new sequences
   Schema.Changed change(SessionContext session, boolean implicit, IntSupplier positions) {
     WriteAccess.require(transaction, statement);
     transaction.changesSchema();
     return new Schema(transaction, session, engine.storage(), positions).run(statement, implicit);
   }
 
-  /// Returns whether work can be done while others write.
+  /// Returns whether a backfill can run while other transactions write.
   boolean isOnline(@Nullable RowWork work) {
     return work != null && work.isPass() && mayGoBeside(work.tables());
   }
 
-  /// Does what is left of the statement.
+  /// Finishes the statement after its catalog change: backfill, final checks and audit.
   ///
-  /// @param before the catalog before it
-  /// @param pass has done the work but for its last round, and others are kept away; null if none
-  ///   has
+  /// @param before the catalog before the statement
+  /// @param pass a backfill that lacks only its last round, with the tables already locked; null if
+  ///     there is none
   void complete(
       CatalogSnapshot before,
       Schema.Changed changed,
@@ -146,20 +146,22 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
     }
   }
 
-  /// Does the work of several tables in the transaction. Foreign keys may lead from one to another,
-  /// so they are checked when all rows are in place.
+  /// Backfills several tables in the transaction. Foreign keys may link them, so the keys are
+  /// checked when all rows are in place.
   private void together(List<RowWork> works, SessionContext session) {
     keepOthersAway(works.stream().flatMap(work -> work.tables().stream()).toList(), () -> {});
     works.forEach(work -> within(current(work), session));
     works.forEach(work -> conclude(current(work), session));
   }
 
-  /// A bulk load gives its table another storage number.
+  /// Returns the plan for the current catalog, because a bulk load gives its table a new storage
+  /// id.
   private RowWork current(RowWork work) {
     return new RowWork(work.before(), transaction.snapshot(), work.rewrite());
   }
 
-  /// What a block goes on to do with a table that it has altered must not lose to its writers.
+  /// Returns the altered table, to be locked so that the transaction's later statements do not
+  /// conflict with its writers.
   private List<Integer> subject(CatalogSnapshot before, SessionContext session) {
     TableDescriptor table =
         ReadTables.subject(

@@ -24,15 +24,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Calls users' functions for the checks, indexes and generated columns of one table, in sessions
-/// that know nothing but a catalog: they are the table's owner's, have the default settings, and
-/// look for names in the function's schema, then in `public`
+/// Calls user-defined functions for the checks, indexes and generated columns of one table, in
+/// sandboxed sessions that can access only a catalog. The sessions run as the table's owner with
+/// default settings, and resolve names in the function's schema, then in `public`
 /// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
 final class SealedCalls implements SessionServices {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final SealedEngine engine;
-  // by the ids of functions
+  // The sessions by function id.
   private final Map<Integer, SqlSession> sessions = new HashMap<>();
 
   private SealedCalls(
@@ -42,7 +42,7 @@ final class SealedCalls implements SessionServices {
     this.engine = new SealedEngine(catalog, memory);
   }
 
-  /// @param memory opens budgets, which also tell of a cancel
+  /// @param memory opens memory budgets, which also report cancellation
   static SessionContext of(
       CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
     return SessionContext.FOR_TEXTS.with(new SealedCalls(catalog, table, memory));
@@ -60,7 +60,7 @@ final class SealedCalls implements SessionServices {
     try {
       return engine.served(session.context()).services().call(function, types, arguments, null);
     } finally {
-      // Undoes what it has SET.
+      // Roll back any SET that the function ran.
       session.failed();
     }
   }

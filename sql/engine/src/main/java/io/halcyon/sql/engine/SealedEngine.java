@@ -40,10 +40,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The engine of {@link SealedCalls}: it runs queries whose rows depend on nothing but their texts,
-/// and refuses all else. So it has no transaction, and nothing to undo. Owned by one thread.
+/// The engine session of {@link SealedCalls}. It runs only queries whose results depend on nothing
+/// but their text, and rejects all other statements. It therefore has no transaction and nothing to
+/// roll back. Owned by one thread.
 final class SealedEngine implements EngineSession {
-  /// Built-in functions that are only stable since they look at more than settings.
+  /// The built-in stable functions whose results depend on more than the settings.
   private static final Pattern CIRCUMSTANTIAL =
       Pattern.compile(
           "now|age|(transaction|statement)_timestamp|current_.*|session_user|getpgusername|version"
@@ -59,7 +60,8 @@ final class SealedEngine implements EngineSession {
     this.memory = memory;
   }
 
-  /// What a statement may ask: of names, and of the function that it is in.
+  /// The services available to a sandboxed statement: name resolution, and the state of the
+  /// enclosing function.
   private final class Services extends CatalogServices {
     private final SessionContext above;
 
@@ -119,7 +121,7 @@ final class SealedEngine implements EngineSession {
         .withHint("A trigger can.");
   }
 
-  /// Returns the context of a statement, with what it may ask.
+  /// Returns a statement's context with the sandbox's services.
   SessionContext served(SessionContext above) {
     return above.with(new Services(above));
   }
@@ -161,7 +163,8 @@ final class SealedEngine implements EngineSession {
             List.of()));
   }
 
-  /// What users' functions are declared as does not matter: they are run here, too.
+  /// Rejects a nondeterministic expression. The declared volatility of user-defined functions is
+  /// irrelevant, because they run in the sandbox too.
   private static void requireRepeatable(BoundExpression expression, ReadingGuard guard) {
     if (expression instanceof BoundExpression.ContextValue) {
       throw refusal("ask for the time or the session");
@@ -170,7 +173,7 @@ final class SealedEngine implements EngineSession {
     if (guard.namesRowType() && RowTypes.relation(expression.type().oid()) != 0) {
       throw refusal("name the type of a table's rows");
     }
-    // Those of text search are built in, and so never renamed.
+    // Text search configurations and dictionaries are built in, and so never renamed.
     if (Types.namesObjects(expression.type())
         && !expression.type().name().matches("regconfig|regdictionary")) {
       throw refusal("name objects of the catalog");
@@ -223,7 +226,7 @@ final class SealedEngine implements EngineSession {
 
   @Override
   public void revalidate(Prepared prepared, SessionContext context) {
-    // Its catalog never changes.
+    // The sandbox's catalog never changes.
   }
 
   @Override

@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Values of sequences that a statement has taken ahead, because it asks again and again: by a
-/// trigger for each row, or in a loop. Each asking would be a commit
+/// Sequence values that a statement reserves in advance because it calls `nextval` repeatedly, in a
+/// row trigger or a loop. Each call would otherwise cost a commit
 /// (docs/internals/sql-execution.md#sequences).
 ///
-/// A reserve is used only as long as the statement cannot have learnt anything of others since it
-/// was taken: so nobody can tell it from values that were all asked for at that moment. What is
-/// left is given back, unless another has been at the sequence meanwhile: then it is a gap. Owned
-/// by the session's thread.
+/// A reservation is used only while the statement cannot have observed other transactions since
+/// making it. It is therefore indistinguishable from values that were all requested at that moment.
+/// Unused values are returned, unless another session has used the sequence meanwhile; then they
+/// become a gap. Owned by the session's thread.
 final class SequenceReserves {
   private static final Logger log = LoggerFactory.getLogger(SequenceReserves.class);
 
-  /// Giving back is a commit, too: it does not pay for fewer calls.
+  /// Returning values costs a commit too, so a reservation does not pay for fewer calls.
   private static final int CALLS_MIN = 4;
 
   private static final int RESERVE_MAX = 1_024;
@@ -31,10 +31,11 @@ final class SequenceReserves {
   private final Map<SequenceDescriptor, Use> uses = new HashMap<>();
   private @Nullable Knowledge since;
 
-  /// What a transaction knows of others: it learns by a later snapshot, and by getting a lock.
+  /// What a transaction has observed of others. It observes more when its snapshot advances or it
+  /// acquires a lock.
   record Knowledge(StorageTransaction transaction, long snapshot, long locks) {}
 
-  /// Of one sequence.
+  /// The statement's use of one sequence.
   private static final class Use {
     private int calls;
     private Sequences.@Nullable Block reserve;
@@ -46,9 +47,9 @@ final class SequenceReserves {
 
   /// Returns the next values.
   ///
-  /// @param now null if the caller may learn of others at any time
-  /// @param waiting as of {@link Sequences#next}
-  /// @param drawn as of {@link Sequences#next}
+  /// @param now null if the caller may observe other transactions at any time
+  /// @param waiting as in {@link Sequences#next}
+  /// @param drawn as in {@link Sequences#next}
   long[] next(
       SequenceDescriptor sequence,
       int count,
@@ -76,7 +77,8 @@ final class SequenceReserves {
     return new long[] {value};
   }
 
-  /// Gives back what is left; the statement has ended, or is about to learn something.
+  /// Returns the unused values to their sequences. Call it when the statement ends, or before it
+  /// observes other transactions.
   void giveBack() {
     try {
       for (Use use : uses.values()) {
@@ -85,7 +87,7 @@ final class SequenceReserves {
         }
       }
     } catch (HalcyonException e) {
-      // The statement has what it needs; a gap is no reason to fail it.
+      // The statement has its values; a gap is no reason to fail it.
       log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("values of a sequence are left unused");
@@ -94,7 +96,7 @@ final class SequenceReserves {
     }
   }
 
-  /// Leaves what is left as a gap.
+  /// Discards the unused values, which leaves a gap.
   void forget() {
     uses.clear();
     since = null;

@@ -24,11 +24,11 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Values of sequences. They are taken outside the caller's transaction, so that nobody waits for
-/// another's transaction to end, and a value is never returned twice. One request is under way for
-/// each sequence. It takes the values of all who were waiting when it began, or as many as the
-/// sequence's cache says. So without a cache values grow with real time over all processes.
-/// Thread-safe.
+/// Allocates sequence values. They are allocated outside the caller's transaction, so no caller
+/// waits for another transaction to end, and no value is returned twice. At most one request is in
+/// flight for each sequence. It allocates the values of all callers that were waiting when it
+/// began, or the sequence's cache size if that is larger. Without a cache, values therefore
+/// increase in real time across all processes. Thread-safe.
 final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
@@ -38,10 +38,10 @@ final class Sequences {
   private final Storage storage;
   private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
 
-  /// Values that were taken and not given yet.
+  /// A range of values that are allocated but not yet handed out.
   static final class Block {
     private final SequenceDescriptor sequence;
-    // What was stored when they were taken.
+    // The stored state of the sequence after the allocation.
     private final byte[] stored;
     private long next;
     private long left;
@@ -71,7 +71,7 @@ final class Sequences {
     }
   }
 
-  /// What one caller wants.
+  /// One caller's request for values.
   private static final class Order {
     private final SequenceDescriptor sequence;
     private final long[] values;
@@ -87,16 +87,19 @@ final class Sequences {
     }
   }
 
-  /// Who waits for one sequence. Its lock guards all, and the orders; nothing is sent under it.
+  /// The callers waiting for one sequence. Its monitor guards its fields and the requests, and is
+  /// never held during a call to the cluster.
   private static final class Counter {
     private final List<Order> waiting = new ArrayList<>();
     private @Nullable Block cached;
     private boolean taking;
 
-    /// How often it was set here: what was taken before must not be kept.
+    /// The number of `setval` calls in this process. Values allocated before such a call must not
+    /// be cached.
     private long settings;
 
-    /// Returns when an order is filled, with nobody, or it is its turn to take values for some.
+    /// Waits until a request is filled, and returns an empty list; or until this caller must
+    /// allocate, and returns the requests to allocate for.
     synchronized List<Order> await(Order own, Runnable meanwhile) throws InterruptedException {
       while (taking && own.missing() > 0) {
         meanwhile.run();
@@ -112,7 +115,7 @@ final class Sequences {
       return waiting.stream().filter(order -> order.sequence.equals(own.sequence)).toList();
     }
 
-    /// @param taken null if that has failed
+    /// @param taken null if the allocation failed
     synchronized void share(@Nullable Block taken, List<Order> orders, long settingsBefore) {
       if (taken != null) {
         orders.forEach(taken::fill);
@@ -129,8 +132,8 @@ final class Sequences {
 
   /// Returns the next values.
   ///
-  /// @param meanwhile is run now and then while another caller takes values; may throw
-  /// @param drawn is given the last value that was taken, also if taking the others then fails
+  /// @param meanwhile runs periodically while another caller allocates; may throw
+  /// @param drawn receives the last allocated value, even if allocating the remaining ones fails
   long[] next(SequenceDescriptor sequence, int count, Runnable meanwhile, LongConsumer drawn) {
     Counter counter = counter(sequence);
     Order own = new Order(sequence, count);
@@ -180,14 +183,14 @@ final class Sequences {
     }
   }
 
-  /// Takes so many values, or those up to the sequence's end, for one caller alone.
+  /// Allocates `count` values for a single caller, or fewer if the sequence ends.
   Block reserve(SequenceDescriptor sequence, int count) {
     return take(
         sequence, count, ByteBuffer.allocate(Long.BYTES).putLong(Randomness.identity()).array());
   }
 
-  /// Has the sequence go on with what is left of a reserve, of which some was used, if nobody has
-  /// taken values or set it since.
+  /// Returns the rest of a partly used reservation to its sequence, unless the sequence was
+  /// advanced or set since.
   void giveBack(Block reserve) {
     SequenceDescriptor sequence = reserve.sequence;
     var _ =
@@ -201,7 +204,7 @@ final class Sequences {
         });
   }
 
-  /// Takes so many values, or those up to the sequence's end, in a transaction of its own.
+  /// Allocates `wanted` values in a separate transaction, or fewer if the sequence ends.
   private Block take(SequenceDescriptor sequence, long wanted, byte[] mark) {
     try {
       return repeated(transaction -> {
@@ -211,21 +214,23 @@ final class Sequences {
         return block;
       });
     } catch (HalcyonException e) {
-      // Values that may have been taken are a gap; the caller's own outcome is not in doubt.
+      // Values that may have been allocated are only a gap; the caller's own outcome is not
+      // ambiguous.
       throw e.failure() instanceof Failure.Ambiguous(String why)
           ? new HalcyonException(new Failure.Unavailable(why), e)
           : e;
     }
   }
 
-  /// Routers take turns, where one might lose again and again.
+  /// Reads a sequence's state under a lock, so that routers queue instead of aborting each other
+  /// repeatedly.
   private static byte @Nullable [] locked(
       SequenceDescriptor sequence, StorageTransaction transaction) {
     List<byte[]> key = List.of(key(sequence.positionKey()));
     return transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 
-  /// Returns where a sequence stands: behind all values that routers have taken.
+  /// Returns a sequence's position, which is past all values that routers have allocated.
   SequencePosition position(SequenceDescriptor sequence) {
     SequenceState state = advanceAtLeader(sequence, 0);
     if (state == null) {
@@ -262,7 +267,7 @@ final class Sequences {
 
   /// Sets the last value.
   ///
-  /// @param called whether that value counts as given
+  /// @param called whether that value counts as already returned
   void set(SequenceDescriptor sequence, long value, boolean called) {
     if (value < sequence.min() || value > sequence.max()) {
       throw new SqlError(
@@ -300,8 +305,8 @@ final class Sequences {
     return new KeyEncoder().tablePrefix(sequence, INDEX).distributedBy(0, 0).toBytes();
   }
 
-  /// @param mark by which its writer knows it again, though another may set the same value; nobody
-  ///   else reads it
+  /// @param mark lets the writer recognize its own write, even if another sets the same value;
+  ///     other readers ignore it
   private static byte[] value(long last, boolean called, byte[] mark) {
     return ByteBuffer.allocate(SequenceState.BYTES + mark.length)
         .put(new SequenceState(last, called).toBytes())

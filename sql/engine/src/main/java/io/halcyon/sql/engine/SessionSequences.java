@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A session's use of sequences: its rights, and the values that it took last. See {@link
-/// SessionServices} for what each method means. Owned by the session's thread.
+/// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
+/// {@link SessionServices} for the meaning of each method. Owned by the session's thread.
 final class SessionSequences {
   private final StoredEngine engine;
   private final BooleanSupplier readOnly;
@@ -29,8 +29,8 @@ final class SessionSequences {
   // The id of the sequence that `nextval` was last called for.
   private @Nullable Integer last;
 
-  /// @param readOnly whether the transaction under way is
-  /// @param waiting called now and then while values are waited for; may throw
+  /// @param readOnly whether the current transaction is read-only
+  /// @param waiting called periodically while waiting for values; may throw
   SessionSequences(StoredEngine engine, BooleanSupplier readOnly, Runnable waiting) {
     this.engine = engine;
     this.readOnly = readOnly;
@@ -52,8 +52,8 @@ final class SessionSequences {
         : other.notASequence();
   }
 
-  /// @param changes tells whether the statement under way changes the rows of a table
-  /// @param known as of {@link SequenceReserves#next}
+  /// @param changes tests whether the current statement modifies a table
+  /// @param known as in {@link SequenceReserves#next}
   long[] next(
       CatalogSnapshot catalog,
       long oid,
@@ -62,7 +62,8 @@ final class SessionSequences {
       IntPredicate changes,
       SequenceReserves.@Nullable Knowledge known) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    // An identity column needs only the privilege to write it, which may be a view's owner's.
+    // An identity column needs only the privilege to write the column, which may be that of a
+    // view's owner.
     if (rights != null
         && !mayUse(sequence, rights, Privilege.UPDATE)
         && !(isOfIdentity(sequence, catalog) && changes.test(sequence.ownerTable()))) {
@@ -86,9 +87,9 @@ final class SessionSequences {
     }
   }
 
-  /// Whoever may insert rows has `USAGE` on their table's sequences.
+  /// A user who may insert into a table has `USAGE` on the table's sequences.
   ///
-  /// @param instead of `USAGE`
+  /// @param instead a privilege that suffices in place of `USAGE`
   private static boolean mayUse(SequenceDescriptor sequence, Authority rights, Privilege instead) {
     return rights.may(Privilege.USAGE, sequence.id())
         || rights.may(instead, sequence.id())

@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a change reads before it writes, or returns afterwards: in memory, or else in a
-/// temporary file. They come back in the batches in which they were added, since the size of a
-/// batch decides round trips and locks. Owned by the session's thread.
+/// Buffers the rows that DML reads before it writes, or returns afterwards, in memory or in a spill
+/// file. Rows are read back in their original batches, because the batch size determines round
+/// trips and locks. Owned by the session's thread.
 final class SpooledRows implements AutoCloseable {
-  /// More rows go to disk even if there is room: copying them would lengthen garbage collections.
+  /// More rows are spilled even if memory is available, because copying them would lengthen garbage
+  /// collection pauses.
   private static final int IN_MEMORY_MAX = 100_000;
 
   private final List<OutputColumn> columns;
@@ -33,9 +34,9 @@ final class SpooledRows implements AutoCloseable {
     this.spool = new Spool(Lists.map(columns, OutputColumn::type), executor.room());
   }
 
-  /// Reads a query to its end.
+  /// Spools all rows of a query.
   ///
-  /// @param progress is told how many rows there are so far
+  /// @param progress receives the number of rows so far
   static SpooledRows of(
       BoundQuery query, Executor executor, EvaluationContext context, LongConsumer progress) {
     SpooledRows all = new SpooledRows(query.columns(), executor);
@@ -48,7 +49,7 @@ final class SpooledRows implements AutoCloseable {
     return all;
   }
 
-  /// Adds rows, before the first are read.
+  /// Adds rows. Must not be called once reading has begun.
   void add(Batch rows) {
     if (rows.size() > 0) {
       if (count > IN_MEMORY_MAX) {
@@ -60,7 +61,7 @@ final class SpooledRows implements AutoCloseable {
     }
   }
 
-  /// Returns all rows, as often as it is called.
+  /// Returns all rows. May be called repeatedly.
   BatchSource read() {
     BatchSource frames = spool.read();
     Iterator<Integer> left = sizes.iterator();
@@ -82,14 +83,14 @@ final class SpooledRows implements AutoCloseable {
     for (int rows = 0; rows < size; rows += parts.getLast().size()) {
       Batch frame = frames.next();
       if (frame == null) {
-        return null; // closed
+        return null; // the spool was closed
       }
       parts.add(frame);
     }
     return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns);
   }
 
-  /// Hands out all rows, and closes.
+  /// Passes all rows to a consumer, and closes the spool.
   void drain(Consumer<Batch> taker) {
     try (this;
         BatchSource all = read()) {

@@ -4,15 +4,16 @@ import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.statement.EngineSession;
 
-/// Where sessions get what runs their statements. Thread-safe.
+/// The entry point of the SQL engine, which opens an engine session for each connection.
+/// Thread-safe.
 public interface SqlEngine {
-  /// Decides where a user works who connects, by the catalog as it is now. Blocks.
+  /// Checks a connecting user against the current catalog, and resolves the database. Blocks.
   ///
   /// @throws io.halcyon.sql.error.SqlError as {@link Admission#of}; 57P03 if the catalog cannot be
-  ///   read
+  ///     read
   Admission admit(String database, String user, boolean authenticated);
 
-  /// @param database id of the one that the session works in
+  /// @param database the id of the session's database
   EngineSession open(int database);
 
   /// Returns the cumulative statistics of this process.

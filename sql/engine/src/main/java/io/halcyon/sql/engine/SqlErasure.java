@@ -31,13 +31,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// SQL's part of one erasure: deletes the copies of deleted data that the store takes for current
-/// (docs/internals/erasure.md). Owned by one thread; calls block.
+/// The SQL part of one erasure: deletes the copies of deleted data that the store still considers
+/// live (docs/internals/erasure.md). Owned by one thread; calls block.
 public final class SqlErasure {
   private static final int PAGE_ROWS = 200;
   private static final long LOCK_MILLIS = 1_000;
 
-  /// Repeats an idempotent step that fails, or gives the erasure up.
+  /// Retries an idempotent step that fails, or aborts the erasure.
   public interface Retry {
     <R> R call(Supplier<R> step);
 
@@ -79,7 +79,8 @@ public final class SqlErasure {
     return !Collections.disjoint(drafts, currentDrafts());
   }
 
-  /// Deletes or replaces derived data in ordinary transactions, and notes what has been dropped.
+  /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
+  /// indexes.
   public void deleteCopies(long requestedAt) {
     for (Descriptor each : retry.call(engine::catalog).all()) {
       if (each instanceof TableDescriptor table && !table.partitioned()) {
@@ -89,7 +90,7 @@ public final class SqlErasure {
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
     retry.run(engine.statistics()::read);
     Set<Long> analyzed = new HashSet<>(engine.statistics().all().keySet());
-    // A restored pinned table has values of its statistics before it has been analyzed.
+    // A restored pinned table has values in its statistics even before it has been analyzed.
     Tablespaces tablespaces = retry.call(engine::catalog).tablespaces();
     tablespaces
         .all()
@@ -177,9 +178,9 @@ public final class SqlErasure {
     });
   }
 
-  /// Removes the tables and indexes that {@link #deleteCopies} has found dropped.
+  /// Removes the dropped tables and indexes that {@link #deleteCopies} found.
   ///
-  /// @param horizon below which all shards refuse reads; later than that call
+  /// @param horizon a timestamp after that call, below which all shards reject reads
   public void removeDropped(long horizon) {
     for (Unused unused : dropped) {
       retry.run(() -> storage.drop(unused.start(), unused.end(), horizon - 1));
@@ -187,7 +188,7 @@ public final class SqlErasure {
     }
   }
 
-  /// Reads each page in a snapshot of its own, so that no old versions are held.
+  /// Reads each page in a separate snapshot, so that no old versions are retained.
   private void forEachPage(KeyRange range, Consumer<ScanPage> work) {
     for (KeyRange rest = range; rest != null; ) {
       var request = new ScanRequest(rest.start(), rest.toBefore(), null, PAGE_ROWS, false);

@@ -23,10 +23,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hands a statement whose tables are claimed to what runs those of its kind.
+/// Dispatches a bound statement to the runner for its kind. The caller has taken its metadata
+/// locks.
 ///
-/// @param implicit whether no block is around it
-/// @param alone whether it is a transaction by itself
+/// @param implicit whether the statement is outside an explicit transaction
+/// @param alone whether it is an autocommit statement
 record StatementRun(
     StoredEngine engine,
     StoredSession session,
@@ -34,7 +35,7 @@ record StatementRun(
     SessionContext context,
     boolean implicit,
     boolean alone) {
-  /// @param above the context as the session has given it
+  /// @param above the context as the SQL session supplied it
   Rows run(
       PreparedStatement statement,
       @Nullable Object[] parameters,
@@ -51,8 +52,8 @@ record StatementRun(
                 .start(statement, parameters, budget, owner));
   }
 
-  /// A materialized view's query is its owner's code, and must not get the rights of whoever
-  /// refreshes it.
+  /// A materialized view's query is its owner's code, and must not run with the privileges of the
+  /// user who refreshes it.
   private Rows asOwner(int view, SessionContext above, Function<SessionContext, Rows> work) {
     Authority.of(now.snapshot(), context).requireOwner(view);
     try {
@@ -75,13 +76,14 @@ record StatementRun(
         .onlyReads(
             now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
-    // Later snapshots must not show what others have done to the rows that this one changes.
+    // Later snapshots must not show other transactions' changes to the rows that this statement
+    // modifies.
     boolean amongOthers = now.readsAnew() && (!alone || statement.hasOnlookers());
     if (amongOthers || (implicit && (call || statement.writesInSteps()))) {
       now.writesInSteps();
     }
     if (call) {
-      // The body may ask no shard, and must be the newest all the same.
+      // The body may read from no shard, but must still be the current definition.
       now.confirmation().unlessRead();
     }
     Supplier<Rows> work =
@@ -163,7 +165,7 @@ record StatementRun(
           Outcome.of(session.changeSchema(change, now, context));
       case PreparedStatement.OfJob(var order) -> {
         if (now.mode().readAt() != null) {
-          // It would be judged by the rights of then.
+          // The statement would be checked against past privileges.
           throw SqlError.unsupported(order.command() + " JOB as of an earlier time");
         }
         engine

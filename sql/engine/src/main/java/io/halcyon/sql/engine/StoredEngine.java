@@ -31,10 +31,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// SQL over a store of keys. Thread-safe.
+/// The SQL engine over the distributed key-value store. Thread-safe.
 ///
-/// A transaction goes by a copy of the catalog of one version, and commits only if the tables that
-/// it has used have not changed under it: see {@link SchemaBoundTransaction}.
+/// A transaction uses a cached version of the catalog, and commits only if the tables that it has
+/// used are unchanged: see {@link SchemaBoundTransaction}.
 public final class StoredEngine implements SqlEngine {
   /// Time allowed for writing the catalog of a large backup.
   private static final Duration RESTORE_EXPECTED = Duration.ofMinutes(1);
@@ -52,12 +52,12 @@ public final class StoredEngine implements SqlEngine {
   private final ProcessMemory memory;
   private volatile LayoutCache newest;
 
-  /// Makes an engine whose sessions can notify, but not listen.
+  /// Creates an engine whose sessions can notify, but not listen.
   public StoredEngine(Storage storage, EngineConfig config, PhysicalClock clock) {
     this(storage, config, clock, NotificationFeed.NONE);
   }
 
-  /// @param notifications brings sessions what they listen to
+  /// @param notifications delivers notifications to listening sessions
   public StoredEngine(
       Storage storage, EngineConfig config, PhysicalClock clock, NotificationFeed notifications) {
     this(
@@ -96,7 +96,8 @@ public final class StoredEngine implements SqlEngine {
   public Admission admit(String database, String user, boolean authenticated) {
     try {
       CatalogSnapshot catalog = catalog();
-      // At an earlier level any name means the one database, as it does at the routers of then.
+      // At an older cluster version, any name means the only database, as it does on the older
+      // routers.
       String name = CatalogLevel.hasDatabases(storage, catalog) ? database : "";
       return Admission.of(catalog, name, user, authenticated);
     } catch (HalcyonException e) {
@@ -116,7 +117,7 @@ public final class StoredEngine implements SqlEngine {
     return counters;
   }
 
-  /// Returns the whole catalog as it is now. Blocks.
+  /// Returns the whole current catalog. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if it cannot be read
   public CatalogSnapshot catalog() {
@@ -128,9 +129,9 @@ public final class StoredEngine implements SqlEngine {
     return newest.snapshot();
   }
 
-  /// Changes the catalog beside all sessions, in a transaction of its own. Blocks.
+  /// Changes the catalog in a separate transaction, outside any session. Blocks.
   ///
-  /// @return what came of it
+  /// @return the result of `change`
   public <R> R changeCatalog(Function<StorageTransaction, R> change) {
     try (SchemaChange making = schemaChange(() -> false)) {
       making.keepLeasesAway(RESTORE_EXPECTED);
@@ -145,12 +146,12 @@ public final class StoredEngine implements SqlEngine {
     }
   }
 
-  /// Has tables analyzed that came with all their rows at once, soon and in the background.
+  /// Schedules a background `ANALYZE` of tables that were loaded in bulk.
   public void analyzeSoon(List<Integer> tables) {
     tables.forEach(table -> upkeep.changed(Map.of(table, (long) Integer.MAX_VALUE)));
   }
 
-  /// Returns a timestamp at which all can be read that was acknowledged before. Blocks.
+  /// Returns a timestamp at which all previously acknowledged writes are visible. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read
   public long now() {
@@ -160,16 +161,16 @@ public final class StoredEngine implements SqlEngine {
     });
   }
 
-  /// Returns the tables that there were at a timestamp. Blocks.
+  /// Returns the tables as of a timestamp. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read; with
-  ///   `OutOfRange` if it is no longer known
+  ///     `OutOfRange` if that version was garbage collected
   public FedSchema schemaAt(long timestamp) {
     return new FedSchema(layoutsAt(timestamp));
   }
 
-  /// As {@link #schemaAt(long)}, for a feed that may be far behind: it reads only what has changed
-  /// since its previous schema.
+  /// Like {@link #schemaAt(long)}, for a feed that may be far behind: reads only the changes since
+  /// its previous schema.
   public FedSchema schemaAt(long timestamp, FedSchema previous) {
     return new FedSchema(
         storage.lookAt(
@@ -186,20 +187,20 @@ public final class StoredEngine implements SqlEngine {
     return memory;
   }
 
-  /// Returns the catalog lease and takes no other; statements still work. Blocks for a second at
-  /// most.
+  /// Releases the catalog lease and acquires no other; statements still work. Blocks for at most a
+  /// second.
   public void releaseCatalogLease() {
     leases.close();
   }
 
-  /// Returns the long changes of the schema.
+  /// Returns the runner of schema change jobs.
   public Jobs jobs() {
     return jobs;
   }
 
-  /// Returns what does work on rows.
+  /// Returns a worker for a backfill plan.
   ///
-  /// @param table as it is to be stored
+  /// @param table the descriptor under which the rows will be stored
   RowWorker worker(RowWork work, TableDescriptor table, SessionContext session) {
     LayoutCache layouts = new LayoutCache(work.catalog(), SessionContext.FOR_TEXTS);
     return new RowWorker(
@@ -238,12 +239,13 @@ public final class StoredEngine implements SqlEngine {
     return leases;
   }
 
-  /// Begins to look at a database, without anything temporary; nobody cancels that.
+  /// Begins an internal read-only transaction on a database. It has no temporary tables and cannot
+  /// be cancelled.
   EngineTransaction look(int database) {
     return begin(database, TransactionMode.LOOK, new TemporaryTables(memory), this::endless);
   }
 
-  /// As {@link #look}; it reads the catalog's version.
+  /// Like {@link #look}, but reads the catalog version instead of using the lease.
   EngineTransaction lookWithoutLease(int database) {
     TransactionMode mode = TransactionMode.LOOK;
     return begin(
@@ -254,12 +256,12 @@ public final class StoredEngine implements SqlEngine {
   EngineTransaction begin(
       int database, TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
-    // A lease is of the present.
+    // A lease covers only the current catalog, not reads of the past.
     return begin(
         storage.beginForClient(mode), database, mode, temporary, patience, mode.readAt() == null);
   }
 
-  /// Begins the transaction of one statement that only reads the present.
+  /// Begins the transaction of a single read-only statement at the current time.
   EngineTransaction beginQuery(
       int database, TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
@@ -267,7 +269,7 @@ public final class StoredEngine implements SqlEngine {
   }
 
   /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
-  /// changed since then: schema, privileges and policies are always those of the present.
+  /// changed since that snapshot, because schema, privileges and policies must always be current.
   @Nullable EngineTransaction beginStale(
       int database,
       TransactionMode mode,
@@ -289,7 +291,7 @@ public final class StoredEngine implements SqlEngine {
               : CatalogStore.peekVersion(stored);
       if (version == (lease == null ? catalog().version() : lease.version())) {
         begun = begin(stored, database, mode, temporary, patience, true);
-        // It may have entered a later lease.
+        // The transaction may have entered a newer lease.
         current = begun.snapshot().version() == version;
       }
       return current ? begun : null;
@@ -315,7 +317,7 @@ public final class StoredEngine implements SqlEngine {
       Claims claims = new Claims(storage);
       Lease lease = leased ? leases.enter() : null;
       if (lease != null && lease.layouts().snapshot().find(database) == null) {
-        // It may have passed unnoticed, and the database have been made since.
+        // The lease may have expired unnoticed, and the database may have been created since.
         lease.leave(claims);
         lease = null;
       }
@@ -344,9 +346,9 @@ public final class StoredEngine implements SqlEngine {
     return new Patience(clock, () -> false, 0);
   }
 
-  /// Returns what makes room for a change of the schema.
+  /// Returns a new barrier that keeps other transactions from conflicting with DDL.
   ///
-  /// @param locking whether that may be waiting for a lock, or is overdue
+  /// @param locking whether the DDL may be waiting for a lock, or is overdue
   SchemaChange schemaChange(BooleanSupplier locking) {
     return new SchemaChange(storage, leases, clock, locking);
   }

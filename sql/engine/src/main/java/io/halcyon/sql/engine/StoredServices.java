@@ -52,8 +52,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What functions ask of a session that has a catalog: sequences, locks, rights. The rest is asked
-/// of the session above. Owned by the session's thread.
+/// The session services that the engine provides to functions: sequences, advisory locks,
+/// privileges. All other calls are delegated to the SQL session's services. Owned by the session's
+/// thread.
 final class StoredServices extends CatalogServices implements JobListing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
 
@@ -68,13 +69,13 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
   private Runnable confirm = () -> {};
   private LongSupplier snapshot = SessionServices.NONE::snapshot;
   private @Nullable Authority authority;
-  // Of the last statement of a session; null for a job.
+  // The transaction of the session's last statement; null for a job.
   private @Nullable EngineTransaction transaction;
   private boolean readsPast;
   private Runnable onSnapshot = () -> {};
 
-  /// @param database id of the session's
-  /// @param cancelled asked while something is waited for
+  /// @param database the id of the session's database
+  /// @param cancelled polled during waits
   StoredServices(StoredEngine engine, int database, BooleanSupplier cancelled) {
     this.engine = engine;
     this.database = database;
@@ -184,7 +185,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     new IndexCheck(engine, database, this).run(oid, Objects.requireNonNull(authority));
   }
 
-  /// Rights of the past must not open what is only there as it is now.
+  /// Past privileges must not grant access to data that exists only in its current state.
   private void requirePresent(String what) {
     if (readsPast) {
       throw SqlError.unsupported(what + " as of an earlier time");
@@ -261,9 +262,9 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     locks.unlockAll();
   }
 
-  /// Returns the context of a session's statement, with these services.
+  /// Attaches these services to a statement, and returns its context with them.
   ///
-  /// @param looked is run when the statement is told of its snapshot
+  /// @param looked runs when the statement comes to depend on its snapshot
   SessionContext serve(SessionContext session, EngineTransaction within, Runnable looked) {
     if (session.services() == this) {
       return session;
@@ -283,7 +284,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     return session.with(this);
   }
 
-  /// Returns whether a statement is the last that was {@linkplain #serve served}.
+  /// Returns whether a context is that of the statement last passed to {@link #serve}.
   boolean serves(SessionContext session) {
     return session.services().equals(above) || session.services() == this;
   }
@@ -299,7 +300,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     if (firing == null) {
       Objects.requireNonNull(authority).require(Privilege.EXECUTE, function);
     }
-    // Its statements must not begin the transaction anew.
+    // The function's statements must not restart the transaction.
     onSnapshot.run();
     return now.callers()
         .<@Nullable Object>call(
@@ -342,8 +343,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     }
   }
 
-  /// Has a statement work with its own rights in the midst of those of a function that it has
-  /// called.
+  /// Runs a statement's work with its own privileges while a function that it called is running.
   private void asItself(Callers.Caller statement, EngineTransaction now, Runnable work) {
     SessionContext inner = now.callers().innermost().calling();
     try {
@@ -359,11 +359,11 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     return transaction == null ? 0 : transaction.callers().triggerDepth();
   }
 
-  /// A statement is bound or run.
+  /// Attaches these services to a statement that is about to be bound or run.
   ///
-  /// @param names the catalog as the statement has made it by then
-  /// @param rights of the session's user
-  /// @param confirmation makes sure that the catalog is up to date
+  /// @param names supplies the catalog, including the statement's changes so far
+  /// @param rights the privileges of the session's user
+  /// @param confirmation verifies that the catalog is current
   /// @param timestamp see {@link #snapshot}
   void within(
       SessionServices session,
@@ -378,8 +378,8 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     confirm = confirmation;
   }
 
-  /// Lets go of a transaction that has ended, with all that it has written: the session may be idle
-  /// for days. Names stay known, for rows that are yet to be sent.
+  /// Drops the reference to an ended transaction and its writes, because the session may be idle
+  /// for days. The catalog is retained to resolve names in rows that are yet to be sent.
   void ended() {
     if (transaction != null) {
       CatalogView names = catalog.get();
@@ -390,8 +390,8 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     }
   }
 
-  /// Describes a stored key for an error. That of a `SECURITY DEFINER` function reaches its
-  /// callers, so it shows no values.
+  /// Describes a stored key for an error message. Inside a `SECURITY DEFINER` function it shows no
+  /// values, because the error reaches the function's callers.
   @Nullable String describeKey(byte[] key) {
     CatalogView view = catalog.get();
     Acting acting = acting();
@@ -405,7 +405,7 @@ final class StoredServices extends CatalogServices implements JobListing, Adviso
     return keys.describe(key);
   }
 
-  /// Returns an error without what it tells of rows that the user may not read.
+  /// Returns an error without its detail if that may quote rows which the user may not read.
   SqlError discreet(SqlError error) {
     CatalogView view = catalog.get();
     return view != null && authority != null && HiddenRows.mayBeIn(error, view, authority)

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the statements of one connection over stored tables.
+/// The engine's side of one connection: binds and runs its statements on the cluster, and manages
+/// its transaction.
 final class StoredSession implements EngineSession {
   private static final Logger log = LoggerFactory.getLogger(StoredSession.class);
 
@@ -55,7 +56,8 @@ final class StoredSession implements EngineSession {
   private final StoredServices services;
   private final TemporaryTables temporary;
   private final OpenStatements open = new OpenStatements();
-  // Whether the transaction has seen or done nothing that a later snapshot would not have.
+  // Whether the transaction has read and done nothing yet, so that it can be restarted at a later
+  // snapshot.
   private boolean blank;
   private int depth;
 
@@ -73,7 +75,8 @@ final class StoredSession implements EngineSession {
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
     CachedStatement prepared =
         new CachedStatement(looking(within -> prepare(statement, declared, context, within)));
-    // What the client is told of it must still hold when it is run.
+    // The description sent to the client must still be valid at execution, so take the metadata
+    // locks now.
     return begun && hasRead()
         ? new CachedStatement(guarded(() -> claimed(prepared, transaction(), context)))
         : prepared;
@@ -100,11 +103,11 @@ final class StoredSession implements EngineSession {
     return looking(within -> question.apply(served(context, within)));
   }
 
-  /// Looks at the catalog of the transaction under way, or else of one that does nothing else.
+  /// Runs a catalog lookup in the current transaction, or in a temporary one if there is none.
   private <T> T looking(Function<EngineTransaction, T> look) {
     return guarded(() -> {
       if (alone && transaction == null && mode.readAt() == null) {
-        // Only the bound statement tells which kind of transaction it needs.
+        // Only the bound statement shows which kind of transaction it needs.
         try {
           return upToDate(beginQuery(), look);
         } finally {
@@ -124,7 +127,8 @@ final class StoredSession implements EngineSession {
     });
   }
 
-  /// What fails may fail for want of what has come meanwhile.
+  /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one
+  /// may lack a recent change.
   private <T> T upToDate(EngineTransaction within, Function<EngineTransaction, T> look) {
     try {
       return look.apply(within);
@@ -150,12 +154,12 @@ final class StoredSession implements EngineSession {
     return new Preparation(types, served(above, within), within);
   }
 
-  /// Returns a session's context with what functions may ask of this engine.
+  /// Returns a session's context with this engine's services.
   SessionContext served(SessionContext above, EngineTransaction within) {
     return services.serve(above, within, () -> blank = false);
   }
 
-  /// A statement goes on, with its own rights, whichever have run since it began.
+  /// Restores a statement's context and privileges when it resumes after other statements have run.
   void resumes(SessionContext above) {
     EngineTransaction now = transaction;
     if (now != null && !services.serves(above)) {
@@ -186,7 +190,7 @@ final class StoredSession implements EngineSession {
         .run(mode.isolation(), all -> execute(cached, all, parameters.size(), above));
   }
 
-  /// @param parameters of all runs, one behind the other
+  /// @param parameters the values of all executions, concatenated
   private Rows execute(
       CachedStatement cached, @Nullable Object[] parameters, int runs, SessionContext above) {
     return guarded(() -> {
@@ -212,7 +216,8 @@ final class StoredSession implements EngineSession {
           && mode.isolation() != TransactionMode.Isolation.READ_COMMITTED) {
         var _ = beginStale(above, false);
       }
-      // What a change of the schema reads is validated in any case, and only so can it load rows.
+      // DDL validates its reads at any isolation level, and only a serializable transaction can
+      // bulk-load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
       now.callers().admit(given);
@@ -257,20 +262,22 @@ final class StoredSession implements EngineSession {
     }
     EngineTransaction now =
         Objects.requireNonNullElseGet(beginStale(above, true), this::beginQuery);
-    // A view or a policy may have changed, and call a function now.
+    // A view or a policy may have changed, and may now call a function.
     var _ = bound(cached, now, above);
     if (!cached.isPureQuery()) {
       discardTransaction();
     }
   }
 
-  /// All isolation levels are alike for one query. With this one its catalog stays as it is bound.
+  /// All isolation levels are equivalent for a single query. SERIALIZABLE keeps the catalog that it
+  /// was bound against.
   private EngineTransaction beginQuery() {
     TransactionMode ofQuery = mode.serializable();
     return adopt(engine.beginQuery(database, ofQuery, temporary, services::patience));
   }
 
-  /// Returns null, and begins nothing, if the transaction has to read the present.
+  /// Begins a bounded-staleness transaction. Returns null, and begins nothing, if the transaction
+  /// must read current data.
   private @Nullable EngineTransaction beginStale(SessionContext above, boolean oneQuery) {
     String bound = above.services().setting(SettingValues.MAX_STALENESS);
     if (bound == null || bound.equals("0")) {
@@ -296,12 +303,13 @@ final class StoredSession implements EngineSession {
     }
   }
 
-  /// Returns a statement as it is to be run, with its tables claimed.
+  /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
+  /// meanwhile.
   private PreparedStatement claimed(
       CachedStatement cached, EngineTransaction now, SessionContext above) {
     while (true) {
       PreparedStatement statement = bound(cached, now, above);
-      // What only reads, and that once, has nothing to lose.
+      // A read-only statement in an implicit transaction needs no protection from DDL.
       if ((implicit && statement.onlyReads())
           || now.claim(statement.tables(), statement.written(), statement.nowait())) {
         return statement;
@@ -309,8 +317,8 @@ final class StoredSession implements EngineSession {
     }
   }
 
-  /// A transaction that has read nothing yet takes its snapshot with the next statement: so whoever
-  /// waits for an advisory lock first sees what its last holder has done.
+  /// Restarts a transaction that has read nothing, so that the next statement takes a new snapshot.
+  /// A transaction that first waits for an advisory lock thus sees the previous holder's writes.
   private void beginAnewIfBlank() {
     if (blank) {
       discardTransaction();
@@ -332,7 +340,7 @@ final class StoredSession implements EngineSession {
       resumes(above);
       while (now.view(above).find(table) instanceof TableDescriptor target
           && !now.claimToWrite(target)) {
-        // The name may mean another one by now.
+        // The catalog changed, so the name may now resolve to another table.
       }
       SessionContext context = served(above, now);
       Callers.Caller copy =
@@ -449,7 +457,7 @@ final class StoredSession implements EngineSession {
         return true;
       });
     } finally {
-      // Undoes nothing if it has committed.
+      // Only cleans up if the transaction has committed.
       rollback();
     }
     if (now != null) {
@@ -574,7 +582,7 @@ final class StoredSession implements EngineSession {
         rollbackTo(savepoint);
       }
     } catch (SqlError e) {
-      // The client is told the statement's own error now, and this one when it rolls back.
+      // The client gets the statement's own error now, and this one when it rolls back.
       log.atDebug()
           .addKeyValue("problem", e.getMessage())
           .log("a failed transaction keeps its locks");
@@ -634,12 +642,12 @@ final class StoredSession implements EngineSession {
     }
   }
 
-  /// Does something, with failures as errors of SQL.
+  /// Runs `work`, and translates storage failures to SQL errors.
   <T> T guarded(Supplier<T> work) {
     try {
       return asOne(work);
     } catch (HalcyonException e) {
-      // A client that is told 57014 takes it that nothing was committed.
+      // A client that gets 57014 assumes that nothing was committed.
       if (cancelled && !(e.failure() instanceof Failure.Ambiguous)) {
         throw SqlError.cancelled();
       }

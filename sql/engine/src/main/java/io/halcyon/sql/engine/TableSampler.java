@@ -37,7 +37,7 @@ final class TableSampler implements ValueRoom {
 
   private static final Position NOWHERE = new Position(0);
 
-  /// A table of at most so many rows is read whole.
+  /// A table with at most this many rows is read in full.
   private static final long WHOLE_ROWS_MAX = 2L * Sample.ROWS_MAX;
 
   private final StoredTables tables;
@@ -57,7 +57,7 @@ final class TableSampler implements ValueRoom {
             this);
   }
 
-  /// @param atShards whether all nodes can sample; else every row is sent
+  /// @param atShards whether all nodes can sample; otherwise every row is sent to the router
   Sample sample(RelationDescriptor table, List<Integer> columns, boolean atShards) {
     long count = atShards ? count(table) : 0;
     List<BoundExpression> chosen = new ArrayList<>();
@@ -114,7 +114,7 @@ final class TableSampler implements ValueRoom {
 
   @Override
   public void made(long bytes) {
-    // The sample bounds what it keeps.
+    // The sample bounds its own memory.
   }
 
   @Override

@@ -38,13 +38,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Inserts rows that come from outside, batch by batch.
+/// Inserts the rows of `COPY FROM`, batch by batch.
 final class TableSink implements RowSink {
   private final EngineTransaction transaction;
   private final TableLayout layout;
   private final List<Integer> given;
   private final EvaluationContext context;
-  // Of a table that had no rows before the transaction.
+  // The bulk load, if the table was empty before the transaction.
   private final @Nullable RowLoad load;
   private final boolean rowByRow;
   private final boolean defaultsInTurn;
@@ -200,7 +200,7 @@ final class TableSink implements RowSink {
 
   private void writePortion(TableDescriptor table, Batch rows, IntFunction<String> places) {
     Triggers triggers = transaction.changes().triggered();
-    // A trigger may refuse or drop a row, which the place of each must survive.
+    // A trigger may reject or drop a row, so go row by row to keep each row's input location.
     int step =
         Lists.any(table.triggers(), each -> each.before() && each.eachRow()) ? 1 : rows.size();
     List<Batch> kept = new ArrayList<>();

@@ -23,16 +23,17 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// `SET TABLESPACE` of a database or a partitioned table. One transaction would block all writers
-/// until the last row has moved, so each table moves in an online job of its own. The statement
+/// Runs `SET TABLESPACE` of a database or a partitioned table. One transaction would block all
+/// writers until the last row has moved, so each table moves in its own online job. The statement
 /// itself then runs as a last job, which finds only tables that were created meanwhile.
 ///
-/// @param catalog as the database that is concerned saw it before the statement
+/// @param catalog the affected database's view of the catalog before the statement
 /// @param subject the database or the partitioned table
-/// @param tables that store rows and are to move
+/// @param tables the tables to move, without partitioned parents
 record TablespaceMove(
     CatalogSnapshot catalog, Descriptor subject, List<TableDescriptor> tables, String target) {
-  /// Returns the move that a statement has made in a transaction's catalog; null if it is none.
+  /// Returns the move that a statement has made in a transaction's catalog; null if it has made
+  /// none.
   static @Nullable TablespaceMove of(
       Statement statement, CatalogSnapshot before, CatalogSnapshot after, Schema.Changed changed) {
     if (statement instanceof ObjectStatement.AlterDatabase alter) {
@@ -64,7 +65,7 @@ record TablespaceMove(
     return Lists.filter(tables, table -> !table.partitioned());
   }
 
-  /// Requires that it can be done by the transaction that ran the statement.
+  /// Checks that the move can run inside the statement's transaction.
   void requireTransactional() {
     if (subject instanceof DatabaseDescriptor) {
       throw new SqlError(
@@ -73,7 +74,7 @@ record TablespaceMove(
     }
   }
 
-  /// Runs the jobs. If one fails, the same statement later goes on with the remaining tables.
+  /// Runs the jobs. If one fails, running the statement again continues with the remaining tables.
   void run(Jobs jobs, Statement statement, SessionContext session, BooleanSupplier cancelled) {
     Authority user = Authority.of(catalog, session);
     tables.forEach(table -> user.requireOwner(table.id()));

@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.table.TableLayout;
 import java.util.List;
 
-/// Tables as changes of their rows must know them. Stateless.
+/// Builds the binder's description of a DML target table. Stateless.
 final class Targets {
   private Targets() {}
 

@@ -17,11 +17,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one session's temporary tables, in the memory of its router. One transaction at a
-/// time changes them, in place: what was there before is kept until it ends. Owned by the session's
+/// The keys and values of one session's temporary tables, in the router's memory. One transaction
+/// at a time changes them in place, and keeps an undo log until it ends. Owned by the session's
 /// thread.
 final class TemporaryRows {
-  /// What an entry costs besides its bytes.
+  /// The memory overhead of an entry beyond its key and value.
   private static final int OVERHEAD_BYTES = 100;
 
   private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
@@ -29,19 +29,19 @@ final class TemporaryRows {
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
   private long bytes;
-  // Of these: for the tables' definitions, and for those that outlast the transaction under way.
+  // The part of `bytes` that table definitions use, and the part of that for committed definitions.
   private long definitions;
   private long keptDefinitions;
 
-  /// @param before what the key has held; null if nothing
+  /// @param before the key's previous value; null if it was absent
   private record Change(byte[] key, byte @Nullable [] before) {}
 
-  /// All tables and the changes of one transaction may take as much as a statement.
+  /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
     this.memory = memory;
   }
 
-  /// Returns whether a key is of a temporary table.
+  /// Returns whether a key belongs to a temporary table.
   static boolean has(byte[] key) {
     return StorageNumbers.isTemporary(key);
   }
@@ -66,7 +66,7 @@ final class TemporaryRows {
     return new ScanPage(keys, values, false);
   }
 
-  /// Returns the rows of ranges as long as there are fewer than are wanted now.
+  /// Returns the rows of ranges, up to the request's limit.
   List<RangePart> scanAll(RangesRequest request) {
     List<RangePart> parts = new ArrayList<>();
     int left = request.limit();
@@ -92,7 +92,7 @@ final class TemporaryRows {
 
   /// @param value null to remove the key
   void put(byte[] key, byte @Nullable [] value) {
-    // What the key has held stays, to be put back.
+    // The previous value stays in the undo log, so its memory is not released.
     long more = size(key, value);
     if (bytes + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
@@ -102,7 +102,8 @@ final class TemporaryRows {
     undo.add(new Change(key, set(key, value)));
   }
 
-  /// Makes room for definitions of so many bytes. None is given back before the transaction ends.
+  /// Reserves memory for definitions of `size` bytes in total. None is released before the
+  /// transaction ends.
   void defined(long size) {
     if (size > definitions) {
       change(size - definitions);
@@ -110,7 +111,7 @@ final class TemporaryRows {
     }
   }
 
-  /// A transaction has committed, and left definitions of so many bytes.
+  /// Records the size of the definitions that remain after a commit.
   void definitionsKept(long size) {
     keptDefinitions = Math.min(size, definitions);
     settleDefinitions();
@@ -155,21 +156,21 @@ final class TemporaryRows {
     }
   }
 
-  /// The transaction has committed.
+  /// Discards the undo log after a commit.
   void keep() {
     undo.forEach(each -> change(-size(each.key(), each.before())));
     undo.clear();
     savepoints.clear();
   }
 
-  /// The transaction has ended without effect; nothing happens if it has committed.
+  /// Undoes the transaction's changes. Does nothing if it has committed.
   void revert() {
     undoTo(0);
     savepoints.clear();
     settleDefinitions();
   }
 
-  /// Forgets all rows.
+  /// Removes all rows.
   void clear() {
     keptDefinitions = 0;
     revert();

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The temporary tables, views and sequences of one session. They are known to it alone, and
-/// neither they nor their rows are stored: they are gone when it ends, whatever ends it. Owned by
-/// the session's thread.
+/// The temporary tables, views and sequences of one session. Only that session sees them, and
+/// neither they nor their rows are stored, so they disappear however the session ends. Owned by the
+/// session's thread.
 final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
@@ -32,7 +32,8 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   private int nextNumber = -1;
   private boolean used;
   private final Map<Integer, ViewDependencies> views = new HashMap<>();
-  // The catalog that they were last put over.
+  // The committed catalog on which the temporary objects were last overlaid; the next field caches
+  // the result.
   private @Nullable LayoutCache under;
   private @Nullable LayoutCache over;
 
@@ -40,7 +41,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     this.rows = new TemporaryRows(memory);
   }
 
-  /// Drops them all; a transaction that is under way must not go on.
+  /// Drops all temporary objects. A transaction in progress must not continue.
   void clear() {
     rows.clear();
     atCommit.clear();
@@ -50,13 +51,13 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     over = null;
   }
 
-  /// Returns a transaction that reads and writes their rows as well.
+  /// Wraps a transaction so that it also reads and writes the temporary rows.
   StorageTransaction within(StorageTransaction transaction) {
     return new TemporaryTransaction(transaction, rows);
   }
 
-  /// Returns a version of the catalog with them. One with columns of a type that somebody has
-  /// dropped is gone.
+  /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
+  /// dropped type are omitted.
   LayoutCache over(LayoutCache committed) {
     if (known.isEmpty()) {
       return committed;
@@ -114,9 +115,9 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     return !atCommit.isEmpty();
   }
 
-  /// A transaction is about to commit.
+  /// Applies the `ON COMMIT` actions before a transaction commits.
   ///
-  /// @throws SqlError 0A000 if rows would be gone that others refer to
+  /// @throws SqlError 0A000 if that would delete rows which another table references
   void committing(EngineTransaction transaction) {
     atCommit.forEach((id, what) -> {
       if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
@@ -177,10 +178,10 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     return left;
   }
 
-  /// A transaction has committed.
+  /// Records the temporary objects of a transaction that has committed.
   void committed(EngineTransaction transaction) {
     if (nextNumber == -1 && !used) {
-      return; // it never had one
+      return; // the session never had a temporary object
     }
     CatalogSnapshot catalog = transaction.snapshot();
     List<Descriptor> now =

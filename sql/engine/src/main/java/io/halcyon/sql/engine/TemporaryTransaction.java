@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that keeps the rows of temporary tables in its session, and leaves all else to the
-/// store. The ranges of one call are of one kind. Owned by one thread at a time, except {@link
-/// #cancel}.
+/// A transaction that keeps the rows of temporary tables in its session, and delegates all other
+/// keys to the store. The ranges of one call must be all temporary or all stored. Owned by one
+/// thread at a time, except {@link #cancel}.
 final class TemporaryTransaction extends ForwardingTransaction {
   private final TemporaryRows rows;
 
@@ -27,7 +27,7 @@ final class TemporaryTransaction extends ForwardingTransaction {
     return Lists.any(keys, TemporaryRows::has);
   }
 
-  /// Reads keys of both kinds, as the checks of several foreign keys have them.
+  /// Reads a mix of temporary and stored keys, as the checks of several foreign keys do.
   private List<byte @Nullable []> mixed(
       List<byte[]> keys, Function<List<byte[]>, List<byte @Nullable []>> store) {
     List<byte[]> lasting = Lists.filter(keys, key -> !TemporaryRows.has(key));
@@ -86,7 +86,7 @@ final class TemporaryTransaction extends ForwardingTransaction {
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
-    // Nobody else could have them; and what skips rows reads one table.
+    // No other session can lock temporary rows, and SKIP LOCKED reads only one table at a time.
     return temporary(keys)
         ? LockedRows.uncontended(
             mixed(keys, lasting -> inner.lock(lasting, strength, policy, existingOnly).values()))

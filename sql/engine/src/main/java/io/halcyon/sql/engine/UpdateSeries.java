@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs of an `UPDATE` or `DELETE`, as drivers send a batch. Their rows are fetched together; then
-/// each runs as usual (docs/internals/sql-execution.md#batches). Stateless.
+/// Prefetches the rows of a driver's batch of `UPDATE` or `DELETE` executions together. Each
+/// execution then runs as usual (docs/internals/sql-execution.md#batches). Stateless.
 final class UpdateSeries {
   private UpdateSeries() {}
 
-  /// Returns the change that a statement is, if its rows may be locked early; else null. A function
-  /// could wait for an advisory lock meanwhile.
+  /// Returns the statement's DML operation if its rows may be locked early; otherwise null. They
+  /// may not if it calls a function, which could wait for an advisory lock meanwhile.
   static @Nullable BoundChange changeOf(PreparedStatement statement) {
     if (!(statement.meaning() instanceof PreparedStatement.OfChange(BoundChange change, var beside))
         || !(change instanceof BoundChange.Update || change instanceof BoundChange.Delete)) {
@@ -32,8 +32,8 @@ final class UpdateSeries {
     return plain ? change : null;
   }
 
-  /// @param change has just been run in this transaction
-  /// @param parameters of each run
+  /// @param change an operation that has just run in this transaction
+  /// @param parameters the parameter values of each execution
   static void prefetch(
       BoundChange change,
       List<@Nullable Object[]> parameters,

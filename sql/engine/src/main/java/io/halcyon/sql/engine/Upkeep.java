@@ -26,8 +26,9 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is done now and then: removes keys to which no catalog leads any more, and analyzes tables
-/// that have changed much. Every router does it; that two do it at once is harmless. Thread-safe.
+/// Periodic background maintenance: garbage collects keys that the catalog no longer references,
+/// and auto-analyzes tables with many changes. Every router runs it; concurrent runs are harmless.
+/// Thread-safe.
 final class Upkeep {
   private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
   private static final Duration PAUSE = Duration.ofSeconds(60);
@@ -40,7 +41,7 @@ final class Upkeep {
   private final StoredEngine engine;
   private final Storage storage;
   private final PhysicalClock clock;
-  // Rows that were changed by way of this process since the table was analyzed.
+  // By table id, the number of rows modified through this process since the last `ANALYZE`.
   private final Map<Integer, Long> changes = new ConcurrentHashMap<>();
   private final AtomicBoolean underWay = new AtomicBoolean();
   private volatile long dueNanos;
@@ -52,19 +53,19 @@ final class Upkeep {
     this.dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
   }
 
-  /// Somebody uses SQL: does in the background what is due. Never blocks.
+  /// Starts maintenance in the background if it is due. Called whenever SQL is used. Never blocks.
   void used() {
     if (clock.monotonicNanos() - dueNanos >= 0 && underWay.compareAndSet(false, true)) {
       Thread.ofVirtual().name("halcyon-sql-upkeep").start(this::run);
     }
   }
 
-  /// Removes what is unused, if nobody has used SQL for a while: who drops a table to make room may
-  /// not come back. Blocks.
+  /// Removes unused keys if SQL has been idle for a while, because a user who drops a table to free
+  /// space may run nothing afterwards. Blocks.
   void removeUnusedIfIdle() {
     long now = clock.monotonicNanos();
     if (now - dueNanos >= PAUSE.toNanos()) {
-      // Still due for whoever comes.
+      // Full maintenance stays due for the next use of SQL.
       dueNanos = now;
       reconcileTablespaces();
       if (StorageNumbers.mayBeUnused(storage)) {
@@ -104,16 +105,16 @@ final class Upkeep {
     }
   }
 
-  /// Rows were inserted, changed or removed.
+  /// Records inserted, updated or deleted rows.
   ///
-  /// @param counts how many, by table
+  /// @param counts the number of rows by table id
   void changed(Map<Integer, Long> counts) {
     counts.forEach((table, count) -> changes.merge(table, count, Long::sum));
   }
 
-  /// Analyzes tables of which enough has changed for plans to be others.
+  /// Analyzes the tables that have changed enough to affect plans.
   ///
-  /// @return how many
+  /// @return the number of tables analyzed
   int analyzeChanged() {
     int analyzed = 0;
     for (Map.Entry<Integer, Long> change : Map.copyOf(changes).entrySet()) {
@@ -129,9 +130,10 @@ final class Upkeep {
     return analyzed;
   }
 
-  /// Removes what was dropped long enough ago, and drafts whose transactions are over.
+  /// Removes storage that was dropped long enough ago, and shadow storage whose transaction has
+  /// ended.
   ///
-  /// @return how many numbers or indexes were removed
+  /// @return the number of storage ids or indexes removed
   int removeUnused() {
     List<Unused> found = new ArrayList<>();
     long now =
@@ -162,13 +164,14 @@ final class Upkeep {
     return storage.transact(transaction -> StorageNumbers.giveUp(transaction, draft));
   }
 
-  /// @param unavailable gets a placement group that fails, so that it does not hold up the others
+  /// @param unavailable collects the placement groups that fail, so that they do not delay the
+  ///     others
   private boolean remove(Unused unused, Set<Integer> unavailable) {
     try {
       storage.drop(unused.start(), unused.end(), unused.draft() ? 0 : unused.at());
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.OutOfRange) {
-        return false; // later
+        return false; // still readable; retry later
       }
       int group = StoredKey.groupOf(unused.number());
       if (group == 0) {

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// `INSERT … ON CONFLICT`: finds out by the unique indexes and exclusion constraints that were
-/// named (or by all of them) which rows are there already, and leaves those alone or changes them.
+/// Runs `INSERT … ON CONFLICT`. Finds the existing rows through the arbiters, which are the named
+/// unique indexes and exclusion constraints or else all of them, and skips or updates those rows.
 final class Upsert {
   private final EngineTransaction transaction;
   private final TableLayout layout;
@@ -96,7 +96,7 @@ final class Upsert {
         all.stream()
             .filter(index -> index.unique() && layout.isOn(index.number(), conflict.elements()))
             .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
-            // One that has all rows finds whatever a partial one would.
+            // A full index finds every conflict that a partial one would.
             .sorted(Comparator.comparing(index -> index.predicate() != null))
             .limit(update == null ? Long.MAX_VALUE : 1)
             .toList();
@@ -109,12 +109,12 @@ final class Upsert {
     return found;
   }
 
-  /// @param changes is given rows as they were, or null for new ones, and as they are
+  /// @param changes receives the old rows, or null for inserts, and the new rows
   void onChange(BiConsumer<@Nullable Batch, Batch> changes) {
     listener = changes;
   }
 
-  /// The statement begins.
+  /// Fires the statement-level `UPDATE` triggers of `DO UPDATE`.
   void begin() {
     if (update != null) {
       triggers().statement(table, Event.UPDATE, update.assignments().keySet());
@@ -127,12 +127,12 @@ final class Upsert {
 
   /// Inserts rows, which lack their generated columns.
   ///
-  /// @param changed takes the rows that were inserted, and those that were changed, as they are
-  ///   now, with their versions
+  /// @param changed receives the new values of the inserted and updated rows, with their row
+  ///     versions
   void insert(Batch rows, Consumer<Batch> changed) {
     for (Batch portion : triggers().portions(table, rows)) {
       Batch proposed = triggers().proposed(table, portion);
-      // A row that may not be there is an error even where another is in its place.
+      // An invalid row is an error even if it conflicts and is not inserted.
       new PolicyChecks(checks.inserted(), context).accept(proposed);
       transaction.changes().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
@@ -144,7 +144,7 @@ final class Upsert {
     }
   }
 
-  /// Whether a row is excluded depends on which of those before it were.
+  /// Whether a row violates an exclusion constraint depends on which earlier rows were inserted.
   private void placeOneByOne(Batch rows, Consumer<Batch> changed) {
     rows.forEachRow(row -> {
       if (!Lists.any(
@@ -176,7 +176,7 @@ final class Upsert {
     }
   }
 
-  /// Returns the rows that have some keys of the arbiter.
+  /// Returns the stored rows with the given arbiter keys.
   private Batch stored(List<byte[]> keys) {
     Batch before = transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
     if (before.size() != keys.size()) {
@@ -184,17 +184,17 @@ final class Upsert {
           SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
     }
     requireUnchanged(before);
-    // Unlike in PostgreSQL before WHERE, which could tell what is in them.
+    // Unlike in PostgreSQL, check before WHERE, which could reveal the rows' contents.
     new PolicyChecks(checks.updating(), context).accept(before);
     return before;
   }
 
-  /// Rows as they are now.
+  /// The new values of updated rows.
   ///
-  /// @param places of the proposed rows that they were changed for
+  /// @param places for each row, the index of the proposed row that caused the update
   private record Updated(Batch rows, int[] places) {}
 
-  /// Clients match the rows of `RETURNING` with those that they have sent by their order.
+  /// Restores the input order, because clients match `RETURNING` rows to their input by position.
   private Batch inProposedOrder(Batch fresh, int[] inserted, Updated updated) {
     if (inserted.length == 0 || updated.places().length == 0) {
       return inserted.length == 0 ? updated.rows() : fresh;
@@ -224,7 +224,8 @@ final class Upsert {
     }
   }
 
-  /// Goes row by row: one that is not inserted takes none of its keys from those behind it.
+  /// Finds conflicts row by row, because a row that is not inserted does not take its keys from
+  /// later rows.
   private void find(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
     List<List<byte[]>> keys = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
@@ -271,7 +272,7 @@ final class Upsert {
                 + " duplicate constrained values.");
   }
 
-  /// @param met which of the proposed rows have met the stored ones
+  /// @param met the indexes of the proposed rows that conflict with the stored rows
   private Updated update(
       BoundChange.ConflictUpdate doing, Batch stored, Batch proposed, int[] met) {
     Batch all = Batches.beside(stored, proposed.select(met, met.length));
@@ -322,13 +323,13 @@ final class Upsert {
     return CompiledExpression.folded(expression, width, context);
   }
 
-  /// `DO NOTHING` locks only the keys that seem free: else all who make sure of the same rows would
-  /// wait for each other, also in cycles.
+  /// `DO NOTHING` locks only the keys that appear free. Otherwise all transactions that upsert the
+  /// same existing rows would wait for each other, and could deadlock.
   private List<byte @Nullable []> entries(List<byte[]> keys) {
     if (update != null || !transaction.readsAnew() || !transaction.tables().locks().locksKeys()) {
       return transaction.changes().entries(keys);
     }
-    // Not by the statement's snapshot: it may have waited since for one that has freed a key.
+    // Use a new snapshot: the statement may since have waited for a transaction that freed a key.
     long snapshot = transaction.storage().swapSnapshot(0);
     List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
     var _ = transaction.storage().swapSnapshot(snapshot);

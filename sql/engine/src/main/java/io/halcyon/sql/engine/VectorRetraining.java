@@ -65,7 +65,8 @@ record VectorRetraining(StoredEngine engine) {
         "REINDEX INDEX %s.%s"
             .formatted(
                 QuotedName.of(catalog.schemaName(table.schema())), QuotedName.of(index.name()));
-    // The first snapshot has a job that has ended since; the second, one that has begun.
+    // The first snapshot shows a job that has ended since; the second shows a job that has started
+    // since.
     List<Job> jobs = new ArrayList<>(JobStore.jobs(look.storage()));
     jobs.addAll(engine.storage().look(JobStore::jobs));
     if (Lists.any(

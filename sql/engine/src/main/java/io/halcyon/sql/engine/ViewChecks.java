@@ -10,11 +10,11 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.RowConditions;
 import io.halcyon.sql.value.Batch;
 
-/// Requires of rows that were written through views what their `CHECK OPTION`s demand.
+/// Enforces `CHECK OPTION` on rows that were written through views.
 record ViewChecks(Target target, TableDescriptor table, EvaluationContext context) {
 
-  /// @param rows whose first columns are the table's
-  /// @throws SqlError 44000
+  /// @param rows rows that begin with the table's columns
+  /// @throws SqlError 44000 if a row violates a check option
   void require(Batch rows) {
     for (Target.View view : target.views().reversed()) {
       BoundExpression check = view.check();
@@ -25,7 +25,7 @@ record ViewChecks(Target target, TableDescriptor table, EvaluationContext contex
       Batch failing =
           CompiledExpression.folded(unmet, rows.columns().size(), context).filter(rows, context);
       if (failing.size() > 0) {
-        // Its subject keeps the row from who may not read the table.
+        // The error's subject lets the session hide the row from a user who may not read the table.
         throw new SqlError(
                 SqlState.WITH_CHECK_OPTION_VIOLATION,
                 "new row violates check option for view \"%s\"".formatted(view.relation().name()))

@@ -8,16 +8,16 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.TransactionMode;
 
-/// Which transactions may change anything. Stateless.
+/// Rejects writes in read-only transactions. Stateless.
 final class WriteAccess {
   private WriteAccess() {}
 
-  /// @throws SqlError if a transaction only reads
+  /// @throws SqlError if the transaction is read-only
   static void require(EngineTransaction now, Statement statement) {
     require(now.mode(), command(statement));
   }
 
-  /// The same for what is called `what` in the error.
+  /// Throws if the mode is read-only, naming the operation `what` in the error.
   static void require(TransactionMode mode, String what) {
     if (mode.readOnly() || mode.readAt() != null) {
       throw refused(what);

@@ -13,18 +13,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The channels of one session, and what has yet to be told to its client. It holds a bounded
-/// amount: a client that lets more wait loses its connection, and so knows that it has missed
-/// something.
+/// The channels of one session, and the queue of notifications for its client. The queue is
+/// bounded: a client that falls too far behind loses its connection, and so knows that it has
+/// missed notifications.
 ///
-/// Thread-safe; nothing blocks but {@link #awaitOwn}.
+/// Thread-safe; only {@link #awaitOwn} blocks.
 public final class Listener {
   private final int database;
   private final long bytesMax;
   private final Runnable arrived;
 
-  // All below is guarded by this. Each channel with the timestamp of the commit from which on it is
-  // listened to; 0 as long as that is not known.
+  // Maps each channel to the commit timestamp of its `LISTEN`; 0 while that is unknown. This field
+  // and all below are guarded by this.
   private final Map<String, Long> channels = new HashMap<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long bytes;
@@ -33,34 +33,34 @@ public final class Listener {
 
   private record Waiting(long timestamp, Notification notification) {}
 
-  /// What the session itself has notified last, and is to be told.
+  /// The session's last notification to itself, which it waits to receive.
   private record Own(long timestamp, CountDownLatch told) {}
 
-  /// What one transaction has notified, or a part of that.
+  /// The notifications of one transaction, or a part of them.
   ///
-  /// @param timestamp of its commit
+  /// @param timestamp the transaction's commit timestamp
   public record Told(long timestamp, List<Notification> notifications) {
     public Told {
       notifications = List.copyOf(notifications);
     }
   }
 
-  /// @param database id of the session's
-  /// @param bytesMax most that may wait
-  /// @param arrived runs when something has come; on an event loop, so it must not block
+  /// @param database the id of the session's database
+  /// @param bytesMax the capacity of the queue
+  /// @param arrived runs when a notification has arrived; on an event loop, so it must not block
   public Listener(int database, long bytesMax, Runnable arrived) {
     this.database = database;
     this.bytesMax = bytesMax;
     this.arrived = arrived;
   }
 
-  /// Keeps what comes on channels whose `LISTEN` is about to commit.
+  /// Starts queueing the notifications of channels whose `LISTEN` is about to commit.
   synchronized void expect(Collection<String> fresh) {
     fresh.forEach(channel -> channels.putIfAbsent(channel, 0L));
   }
 
-  /// Forgets what was notified on channels before their `LISTEN` has committed. A transaction that
-  /// listens and notifies gets its own notifications, as in PostgreSQL.
+  /// Records the commit of a `LISTEN`, and drops its channels' earlier notifications. A transaction
+  /// that listens and notifies gets its own notifications, as in PostgreSQL.
   synchronized void begin(Collection<String> fresh, long committed) {
     fresh.forEach(channel -> channels.put(channel, committed));
     dropUnwanted();
@@ -84,9 +84,9 @@ public final class Listener {
     return notification.database() == database && from != null && timestamp >= from;
   }
 
-  /// Takes what has been notified, in the order of commits.
+  /// Queues notifications, which arrive in commit order.
   ///
-  /// @param resolved up to which timestamp all has been told with this
+  /// @param resolved the timestamp up to which all notifications have now been delivered
   public void hear(List<Told> told, long resolved) {
     boolean wakes = false;
     synchronized (this) {
@@ -119,7 +119,7 @@ public final class Listener {
         .withHint("Read them more often, or raise router.postgres.notification-bytes-max.");
   }
 
-  /// Ends it: what was told so far is not all that there was.
+  /// Fails the listener, because notifications may have been missed.
   public void fail(SqlError why) {
     synchronized (this) {
       finish(why);
@@ -140,7 +140,7 @@ public final class Listener {
 
   /// Returns the next notification for the client; null if there is none now.
   ///
-  /// @throws SqlError if some are lost: the connection must end
+  /// @throws SqlError if notifications were lost; the connection must then be closed
   public synchronized @Nullable Notification next() {
     if (end != null) {
       throw end;
@@ -153,13 +153,13 @@ public final class Listener {
     return first.notification();
   }
 
-  /// The session has notified itself.
+  /// Records that the session has notified one of its own channels at a timestamp.
   synchronized void owes(long timestamp) {
     own = end == null ? new Own(timestamp, new CountDownLatch(1)) : null;
   }
 
-  /// Waits a moment for what the session has notified itself: PostgreSQL's clients find it behind
-  /// the answer to their `NOTIFY`.
+  /// Waits briefly for the session's notifications to itself, because PostgreSQL clients expect
+  /// them right after the response to their `NOTIFY`.
   public void awaitOwn(Duration patience) {
     Own last;
     synchronized (this) {
@@ -178,7 +178,7 @@ public final class Listener {
     }
   }
 
-  /// Returns which part of what may wait does so.
+  /// Returns how full the queue is, from 0 to 1.
   synchronized double usage() {
     return (double) bytes / bytesMax;
   }

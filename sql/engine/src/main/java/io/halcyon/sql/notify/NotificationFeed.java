@@ -2,9 +2,9 @@ package io.halcyon.sql.notify;
 
 import io.halcyon.sql.error.SqlError;
 
-/// Brings what is notified anywhere in the cluster to listeners in this process. Thread-safe.
+/// Delivers the notifications of the whole cluster to the listeners in this process. Thread-safe.
 public interface NotificationFeed {
-  /// For sessions that nothing is brought to.
+  /// A feed that rejects all listeners.
   NotificationFeed NONE =
       new NotificationFeed() {
         @Override
@@ -16,12 +16,12 @@ public interface NotificationFeed {
         public void leave(Listener listener) {}
       };
 
-  /// Begins to bring notifications to a listener: all whose transactions begin to commit after this
-  /// has returned, in the order of their commits, and perhaps some before. Blocks.
+  /// Subscribes a listener. It receives, in commit order, the notifications of all transactions
+  /// that begin to commit after this returns, and perhaps some earlier ones. Blocks.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException if that cannot be promised now
+  /// @throws io.halcyon.core.failure.HalcyonException if that cannot be guaranteed now
   void follow(Listener listener);
 
-  /// Brings nothing more to a listener. Without effect if nothing is brought to it.
+  /// Unsubscribes a listener. Does nothing if it is not subscribed.
   void leave(Listener listener);
 }

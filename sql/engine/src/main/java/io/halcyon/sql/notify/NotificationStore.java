@@ -15,35 +15,35 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// How notifications are stored: those of one transaction as one row, or several if they are many,
-/// that the transaction itself writes. The timestamp of its commit is their place in the order.
+/// The storage format of notifications. A transaction writes its own notifications as one row, or
+/// as several if they are large. Its commit timestamp orders them.
 ///
 /// Keys: `table 1 | index 11 | 0 (4) | transaction (8) | part (4)`. The first column decides the
-/// shard, so all are on one: that gives them one order without waiting for other shards, and it is
-/// not the catalog's shard, but by chance.
+/// shard, so all rows are on one shard. That orders them without waiting for other shards. It is
+/// the catalog's shard only by chance.
 ///
-/// Values: `format 1 (1)`, then for each notification `process id (4) | channel | payload`, each of
-/// these behind its length as a varint. In other databases than the first they begin with `format 2
-/// (1) | database (4)`. Stateless.
+/// Values: `format 1 (1)`, then for each notification `process id (4) | channel | payload`, each
+/// string preceded by its length as a varint. In databases other than the first, values begin with
+/// `format 2 (1) | database (4)`. Stateless.
 public final class NotificationStore {
   private static final int OF_FIRST = 1;
   private static final int OF_OTHER = 2;
 
-  /// A row that has so many bytes takes no more.
+  /// A new row is started when the current one exceeds this size.
   private static final int ROW_BYTES = 128 * 1024;
 
-  /// Rows are read right after they were written. Later they are for whoever looks for what has
-  /// gone wrong; a router that was cut off reads versions that are gone, too, as feeds do.
+  /// Rows are read right after they are written, and later serve only for debugging. A router that
+  /// was disconnected still reads expired rows from the MVCC history, as change feeds do.
   private static final Duration LIFE = Duration.ofMinutes(2);
 
   private NotificationStore() {}
 
-  /// Writes the notifications of a transaction that is about to commit; a row without any if there
-  /// are none.
+  /// Writes the notifications of a transaction that is about to commit; an empty row if there are
+  /// none.
   ///
-  /// A transaction commits at the least timestamp that is right for what it has read and written,
-  /// which may lie before commits that others have seen. So somebody else reads the key first: the
-  /// write must be above that, and with it the commit is above all that was acknowledged by now.
+  /// A transaction commits at the lowest timestamp that its reads and writes allow, which may be
+  /// below commits that clients have already seen. So a separate transaction reads the key first.
+  /// The write must be above that read, which puts the commit above everything acknowledged so far.
   static void write(
       Storage storage,
       StorageTransaction transaction,
@@ -82,7 +82,7 @@ public final class NotificationStore {
     row.bytes(bytes);
   }
 
-  /// Reads a row. One that a later release has written in another format is empty.
+  /// Decodes a row. A row in the unknown format of a later release yields no notifications.
   public static List<Notification> read(byte[] value) {
     ByteSource row = new ByteSource(value);
     List<Notification> notifications = new ArrayList<>();
@@ -103,20 +103,19 @@ public final class NotificationStore {
     return row.slice((int) row.unsigned()).utf8();
   }
 
-  /// Returns what the stored keys of all rows begin with.
+  /// Returns the common prefix of the stored keys of all rows.
   public static byte[] prefix() {
     return columns().toBytes();
   }
 
-  /// Returns a stored key that is on the shard of all rows, and is none of them.
+  /// Returns a stored key that is on the notifications' shard but belongs to no row.
   public static byte[] place() {
     return key(0, -1);
   }
 
-  /// Returns a timestamp above which all rows will be whose transactions have not begun to commit.
-  /// Blocks.
+  /// Returns a timestamp below the rows of all transactions that have not begun to commit. Blocks.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException if the shard does not answer
+  /// @throws io.halcyon.core.failure.HalcyonException if the shard does not respond
   public static long now(Storage storage) {
     return readAt(storage, place());
   }

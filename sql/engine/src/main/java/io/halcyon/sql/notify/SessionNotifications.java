@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one session notifies, and the channels that it listens to. Both take effect with its
-/// transaction, and are stored by it: the timestamp of the commit says which notifications are
-/// before a `LISTEN` and which behind it.
+/// One session's pending notifications, and the channels that it listens to. `NOTIFY` and `LISTEN`
+/// take effect with the transaction, which stores a row for them. The row's commit timestamp orders
+/// notifications before or after a `LISTEN`.
 ///
-/// | the transaction | then |
+/// | the transaction | the row |
 /// |---|---|
-/// | writes, or might have | a row more is part of it |
-/// | is read-only, or nothing but `NOTIFY` and `LISTEN` | a transaction of its own has the row, behind it |
-/// | has only `UNLISTEN` | nothing is stored |
+/// | writes, or might have | is part of the transaction |
+/// | is read-only, or has only `NOTIFY` and `LISTEN` | is written afterwards, in a separate transaction |
+/// | has only `UNLISTEN` | is not written |
 ///
 /// Owned by the session's thread.
 public final class SessionNotifications implements AutoCloseable {
@@ -39,25 +39,26 @@ public final class SessionNotifications implements AutoCloseable {
   private boolean followed;
   private Set<String> channels = new LinkedHashSet<>();
 
-  // Of the transaction under way.
+  // The state of the current transaction.
   private final LinkedHashSet<Notification> notified = new LinkedHashSet<>();
   private final List<Change> changes = new ArrayList<>();
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
   private long bytes;
 
-  // Of the commit under way.
+  // The state of the commit in progress: the channels after it, and whether the transaction
+  // includes the row.
   private Set<String> wanted = Set.of();
   private boolean carried;
 
   /// `LISTEN` or `UNLISTEN`.
   ///
-  /// @param channel null for all
+  /// @param channel null for all channels
   private record Change(@Nullable String channel, boolean listens) {}
 
   private record Savepoint(int notified, int changes) {}
 
-  /// @param database id of the session's
-  /// @param bytesMax most that one transaction may notify
+  /// @param database the id of the session's database
+  /// @param bytesMax the maximum total size of one transaction's notifications
   public SessionNotifications(Storage storage, NotificationFeed feed, int database, long bytesMax) {
     this.database = database;
     this.storage = storage;
@@ -65,12 +66,12 @@ public final class SessionNotifications implements AutoCloseable {
     this.bytesMax = bytesMax;
   }
 
-  /// Says who takes what the session is notified of; before that, it cannot listen.
+  /// Sets the listener that receives the session's notifications. Until then, `LISTEN` fails.
   public void deliverTo(Listener client) {
     listener = client;
   }
 
-  /// Notifies all who listen to a channel, when the transaction commits.
+  /// Queues a notification, which is sent when the transaction commits.
   ///
   /// @throws SqlError 22023 if the channel or the payload is too long
   public void tell(int processId, String channel, String payload) {
@@ -98,9 +99,9 @@ public final class SessionNotifications implements AutoCloseable {
     return new SqlError(SqlState.INVALID_PARAMETER_VALUE, message);
   }
 
-  /// Listens to a channel from the transaction's commit on.
+  /// Listens to a channel once the transaction commits.
   ///
-  /// @throws SqlError 0A000 if nobody takes what comes
+  /// @throws SqlError 0A000 if the protocol cannot deliver notifications
   public void listen(String channel) {
     if (listener == null) {
       throw SqlError.unsupported("LISTEN over this protocol")
@@ -110,9 +111,9 @@ public final class SessionNotifications implements AutoCloseable {
     changes.add(new Change(channel, true));
   }
 
-  /// Listens no more, from the transaction's commit on.
+  /// Stops listening once the transaction commits.
   ///
-  /// @param channel null for all
+  /// @param channel null for all channels
   public void unlisten(@Nullable String channel) {
     changes.add(new Change(channel, false));
   }
@@ -143,10 +144,10 @@ public final class SessionNotifications implements AutoCloseable {
     savepoints.release(name);
   }
 
-  /// The transaction is about to commit: what it notifies becomes part of it, if it may write.
+  /// Prepares for the commit: adds the notifications to the transaction, if it may write.
   ///
   /// @param transaction null if it has read and written nothing
-  /// @throws HalcyonException if nothing can be brought to the session now
+  /// @throws HalcyonException if the session cannot subscribe to the feed now
   public void committing(@Nullable StorageTransaction transaction, boolean readOnly) {
     if (notified.isEmpty() && changes.isEmpty()) {
       return;
@@ -187,10 +188,11 @@ public final class SessionNotifications implements AutoCloseable {
     return !notified.isEmpty() || !fresh().isEmpty();
   }
 
-  /// The transaction has committed.
+  /// Applies `LISTEN` and `UNLISTEN` after the commit, and stores the row if the transaction did
+  /// not.
   ///
-  /// @param committed its timestamp, if it has written anything
-  /// @throws HalcyonException if what was left to be stored behind it is not
+  /// @param committed the commit timestamp, if the transaction wrote anything
+  /// @throws HalcyonException if storing the row fails
   public void committed(long committed) {
     if (notified.isEmpty() && changes.isEmpty()) {
       return;
@@ -209,7 +211,8 @@ public final class SessionNotifications implements AutoCloseable {
     }
   }
 
-  /// Writes a row by itself. Nobody else writes the same keys, but the ring may change, for one.
+  /// Writes the row in a separate transaction. No other transaction writes its keys, but a ring
+  /// change, for example, can still force a retry.
   private long store() {
     for (int attempt = 1; ; attempt++) {
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
@@ -228,7 +231,7 @@ public final class SessionNotifications implements AutoCloseable {
     }
   }
 
-  /// The transaction has ended, with or without effect.
+  /// Clears the transaction's state after a commit or rollback.
   public void ended() {
     Listener client = listener;
     if (client != null && !wanted.isEmpty()) {
@@ -253,7 +256,7 @@ public final class SessionNotifications implements AutoCloseable {
     }
   }
 
-  /// Listens to nothing any more, at once; no transaction is under way.
+  /// Stops listening to all channels immediately. No transaction may be in progress.
   public void unlistenAll() {
     Listener client = listener;
     if (client != null) {

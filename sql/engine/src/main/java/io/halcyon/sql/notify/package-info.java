@@ -1,8 +1,7 @@
-/// `LISTEN` and `NOTIFY`: what a session's transaction notifies is stored by it, and what commits
-/// anywhere comes back through a {@link io.halcyon.sql.notify.NotificationFeed}, which the router
-/// has. Knows no network and no protocol. Start reading at {@link
-/// io.halcyon.sql.notify.SessionNotifications}; why it is so:
-/// docs/internals/read-write-path.md#notifications.
+/// `LISTEN` and `NOTIFY`. A transaction stores its own notifications, and the router's {@link
+/// io.halcyon.sql.notify.NotificationFeed} delivers those committed anywhere in the cluster. Knows
+/// no network and no protocol. Start with {@link io.halcyon.sql.notify.SessionNotifications}; the
+/// design is in docs/internals/read-write-path.md#notifications.
 @NullMarked
 package io.halcyon.sql.notify;
 

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the text of a `DO` or a function: blocks, choices and loops here, all else by a {@link
-/// StepReader}. Reads one text.
+/// Parses the PL/pgSQL body of a `DO` or a function. It parses blocks, conditionals and loops
+/// itself, and leaves all other statements to a {@link StepReader}. An instance parses one text.
 public final class BlockReader {
   private static final int NESTING_MAX = 100;
   private static final Pattern DIRECTIVE =
@@ -27,16 +27,16 @@ public final class BlockReader {
   private final Words words;
   private final StepReader simple;
   private final Deque<Around> around = new ArrayDeque<>();
-  // The bound ones that have been declared so far, in whichever block.
+  // The names of the bound cursors declared so far, in any block.
   private final Set<String> cursors = new HashSet<>();
   private int depth;
 
-  /// A block or loop that is being read.
+  /// An enclosing block or loop that is being parsed.
   private record Around(@Nullable String label, boolean loop) {}
 
-  /// What a `RETURN` is followed by.
+  /// What may follow `RETURN` in the body.
   public enum Returns {
-    /// Nothing: there is no result, or it is in parameters.
+    /// Nothing: there is no result, or it is in output parameters.
     NOTHING,
     VALUE,
     /// Nothing, or `NEXT` or `QUERY`.
@@ -49,9 +49,9 @@ public final class BlockReader {
     this.simple = new StepReader(words);
   }
 
-  /// Reads a block.
+  /// Parses a block.
   ///
-  /// @throws SqlError 42601, or 0A000 for what is not run here
+  /// @throws SqlError 42601 for a syntax error, or 0A000 for an unsupported feature
   public static Step.Block read(String text, Returns returns) {
     BlockReader reader = new BlockReader(text, returns);
     Map<String, String> directives = reader.directives();

@@ -4,13 +4,13 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the bodies of functions. Stateless.
+/// Parses the bodies of functions. Stateless.
 public final class Bodies {
   private Bodies() {}
 
-  /// Returns the block of a function in PL/pgSQL; null for one in SQL.
+  /// Returns the parsed body of a PL/pgSQL function; null for a SQL function.
   ///
-  /// @throws SqlError 42601, or 0A000 for what is not run here
+  /// @throws SqlError 42601 for a syntax error, or 0A000 for an unsupported feature
   public static Step.@Nullable Block block(FunctionDescriptor function) {
     return function.language() == FunctionDescriptor.Language.SQL
         ? null

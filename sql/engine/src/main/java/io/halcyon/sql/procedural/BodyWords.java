@@ -7,10 +7,10 @@ import io.halcyon.sql.lexer.TokenList;
 import java.util.HashSet;
 import java.util.Set;
 
-/// What the words of a function's body let on about it, in either language. It errs on the side of
-/// more; and what it has missed is refused when it is tried.
+/// A lexical estimate of the table access and the calls of a function body, in SQL or PL/pgSQL. It
+/// errs toward overestimating; an access that it misses is rejected at run time.
 ///
-/// @param calls all names that stand before a parenthesis
+/// @param calls all names that precede a parenthesis
 public record BodyWords(Reach reach, Set<String> calls) {
   private static final Set<String> READING = Set.of("table", "fetch", "move");
   private static final Set<String> WRITING =

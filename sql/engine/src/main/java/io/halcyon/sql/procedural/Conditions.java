@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Names of errors in `EXCEPTION WHEN` and `RAISE`: those of PostgreSQL's documentation, appendix
-/// A. Stateless.
+/// The condition names of `EXCEPTION WHEN` and `RAISE`, from appendix A of PostgreSQL's
+/// documentation. Stateless.
 public final class Conditions {
   private static final Map<String, String> STATES =
       CatalogResource.rows("conditions").stream()
@@ -16,7 +16,7 @@ public final class Conditions {
 
   private Conditions() {}
 
-  /// Returns whether a handler of a condition takes an error. One that ends in `000` is of its
+  /// Returns whether a handler's condition matches an error. A code that ends in `000` matches its
   /// whole class.
   ///
   /// @param handled null for `OTHERS`
@@ -29,7 +29,7 @@ public final class Conditions {
         : sqlState.equals(handled);
   }
 
-  /// Returns the code of a condition that is named, or is one itself.
+  /// Returns the SQLSTATE of a condition, given as a name or as a code.
   ///
   /// @throws SqlError 42704 if it is neither
   public static String sqlState(String name) {

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what PL/pgSQL says of cursors.
+/// Parses the cursor declarations and cursor statements of PL/pgSQL.
 record CursorReader(Words words) {
   boolean isAtDeclaration() {
     return words.is("cursor", "scroll") || (words.is("no") && words.isAhead(1, "scroll"));
   }
 
-  /// Reads what follows the name.
+  /// Parses a cursor declaration after its name.
   Step.BoundCursor declaration(String name) {
     boolean scrolls = scrolls();
     words.expect("cursor");
@@ -38,7 +38,7 @@ record CursorReader(Words words) {
     return words.accept("scroll");
   }
 
-  /// Reads `OPEN`, `FETCH`, `MOVE` or `CLOSE`, up to the semicolon.
+  /// Parses `OPEN`, `FETCH`, `MOVE` or `CLOSE`, up to the semicolon.
   Step step() {
     return switch (words.name()) {
       case "open" -> words.isAhead(1, "(", ";") ? bound() : open();
@@ -54,7 +54,7 @@ record CursorReader(Words words) {
     return new Step.Open(cursor, scrolls, new StepReader(words).source(";"));
   }
 
-  /// Reads the name of a bound cursor, and its arguments.
+  /// Parses the name of a bound cursor, and its arguments.
   Step.OpenBound bound() {
     String cursor = words.variable();
     List<Step.Argument> arguments = new ArrayList<>();
@@ -69,9 +69,9 @@ record CursorReader(Words words) {
     return new Step.OpenBound(cursor, List.copyOf(arguments));
   }
 
-  /// Where a cursor is to go.
+  /// The direction clause of a `FETCH` or `MOVE`.
   ///
-  /// @param several whether there may be more rows than one on the way
+  /// @param several whether it may cover more than one row
   private record Way(Direction direction, @Nullable String count, boolean several) {}
 
   private Step.Fetch fetch(boolean move) {

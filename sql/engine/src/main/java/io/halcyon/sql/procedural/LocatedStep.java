@@ -1,10 +1,10 @@
 package io.halcyon.sql.procedural;
 
-/// A statement of PL/pgSQL with its place in the body.
+/// A PL/pgSQL statement with its location in the body.
 ///
-/// @param line of its first word, counted from 1
+/// @param line the line of its first token, counted from 1
 public record LocatedStep(int line, Step step) {
-  /// Returns the place as an error's context shows it, such as `line 3 at RAISE`.
+  /// Returns the location as an error's context shows it, such as `line 3 at RAISE`.
   public String describe() {
     return "line " + line + " at " + kind();
   }

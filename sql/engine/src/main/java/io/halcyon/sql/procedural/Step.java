@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A statement of PL/pgSQL. Expressions and SQL are text; a variable, or a field of one, is the
-/// parts of its name.
+/// The syntax tree of a PL/pgSQL statement. Expressions and SQL stay text; a variable or field is
+/// represented by the parts of its name.
 public sealed interface Step {
   /// `DECLARE … BEGIN … EXCEPTION … END`.
   ///
-  /// @param handlers none if errors pass; else all that `steps` did is undone before one runs
-  /// @param directives the values of the `#name value` lines that stand before it
+  /// @param handlers empty if errors propagate; otherwise the effects of `steps` are rolled back
+  ///     before a handler runs
+  /// @param directives the values of the `#name value` lines before the block
   record Block(
       @Nullable String label,
       List<Declared> declarations,
@@ -20,7 +21,7 @@ public sealed interface Step {
       Map<String, String> directives)
       implements Step {}
 
-  /// What follows `DECLARE`.
+  /// An entry of a `DECLARE` section.
   sealed interface Declared {
     String name();
   }
@@ -28,17 +29,16 @@ public sealed interface Step {
   /// `name ALIAS FOR other`.
   record Alias(String name, List<String> other) implements Declared {}
 
-  /// `name CURSOR (parameters) FOR query`: a variable that names a cursor, and what that is opened
-  /// with.
+  /// `name CURSOR (parameters) FOR query`: a cursor variable with the query that opens it.
   record BoundCursor(String name, boolean scrolls, List<Declaration> parameters, String query)
       implements Declared {}
 
   /// A variable.
   ///
-  /// @param shape a query that is not run: its only column has the type, or its columns are the
-  ///   fields; null for a `record`, which has those of what is put into it
-  /// @param type as it is written, which may be the name of a table
-  /// @param row whether it has fields
+  /// @param shape a query that is only bound, not run: its single column gives the type, or its
+  ///     columns give the fields; null for a `record`, which takes the fields of the assigned value
+  /// @param type the type as written, which may be the name of a table
+  /// @param row whether the variable has fields
   /// @param collated whether `COLLATE` or `%TYPE` gives it a collation
   record Declaration(
       String name,
@@ -51,16 +51,17 @@ public sealed interface Step {
       @Nullable String initial)
       implements Declared {}
 
-  /// `WHEN … THEN …` of errors.
+  /// An exception handler, `WHEN … THEN …`.
   ///
-  /// @param sqlStates which errors; null stands for `OTHERS`
+  /// @param sqlStates the conditions that it catches; null stands for `OTHERS`
   record Handler(List<@Nullable String> sqlStates, List<LocatedStep> steps) {}
 
   /// `IF` and `CASE`.
   ///
   /// @param keyword which of the two it is
-  /// @param operand null unless the conditions are lists of values that it is to be among
-  /// @param otherwise what is done if no condition holds; null if that is an error
+  /// @param operand the expression of a simple `CASE`, whose conditions are lists of values;
+  ///     otherwise null
+  /// @param otherwise the statements to run if no condition holds; null if that is an error
   record Choice(
       String keyword,
       @Nullable String operand,
@@ -68,17 +69,16 @@ public sealed interface Step {
       @Nullable List<LocatedStep> otherwise)
       implements Step {}
 
-  /// What is done if a condition holds.
+  /// A condition with the statements to run if it holds.
   record Branch(String condition, List<LocatedStep> steps) {}
 
   /// `variable[subscripts] := expression`.
   ///
-  /// @param subscripts none for the whole
+  /// @param subscripts empty to assign the whole variable
   record Assign(List<String> target, List<Subscript> subscripts, String expression)
       implements Step {}
 
-  /// `[upper]`, which among slices begins at 1, or `[lower:upper]`; a bound that is left out is
-  /// null.
+  /// `[upper]`, which among slices begins at 1, or `[lower:upper]`. An omitted bound is null.
   record Subscript(boolean slice, @Nullable String lower, @Nullable String upper) {}
 
   /// `OPEN cursor FOR …`.
@@ -87,12 +87,12 @@ public sealed interface Step {
   /// `OPEN cursor (arguments)`.
   record OpenBound(String cursor, List<Argument> arguments) implements Step {}
 
-  /// @param name null if it is meant by its place
+  /// @param name null for a positional argument
   record Argument(@Nullable String name, String expression) {}
 
   /// `FETCH` and `MOVE`.
   ///
-  /// @param count an expression; null for one
+  /// @param count an expression; null means 1
   /// @param into empty for `MOVE`
   record Fetch(
       String cursor,
@@ -104,30 +104,30 @@ public sealed interface Step {
   /// `CLOSE`.
   record Close(String cursor) implements Step {}
 
-  /// A statement of SQL, or `EXECUTE`.
+  /// A SQL statement, or `EXECUTE`.
   ///
-  /// @param into takes its first row; empty if there is no `INTO`
-  /// @param strict whether there must be just one
+  /// @param into the targets of the first row; empty if there is no `INTO`
+  /// @param strict whether there must be exactly one row
   record Sql(Source source, List<List<String>> into, boolean strict) implements Step {}
 
-  /// `PERFORM`: a query whose rows are not kept.
+  /// `PERFORM`: a query whose rows are discarded.
   record Perform(String query) implements Step {}
 
-  /// Where SQL comes from.
+  /// The text of static or dynamic SQL.
   ///
-  /// @param dynamic whether `text` is an expression that gives it
-  /// @param using values of its parameters then
+  /// @param dynamic whether `text` is an expression that evaluates to the SQL
+  /// @param using the expressions for the parameters of dynamic SQL
   record Source(String text, boolean dynamic, List<String> using) {}
 
   /// `LOOP … END LOOP`.
   record Loop(@Nullable String label, Rounds rounds, List<LocatedStep> steps) implements Step {}
 
-  /// What a loop goes through.
+  /// The header of a loop, which determines its iterations.
   sealed interface Rounds {}
 
   /// `WHILE`.
   ///
-  /// @param condition null for ever
+  /// @param condition null for an unconditional `LOOP`
   record While(@Nullable String condition) implements Rounds {}
 
   /// `FOR name IN from .. to`.
@@ -144,21 +144,21 @@ public sealed interface Step {
 
   /// `RETURN`.
   ///
-  /// @param expression null if the function's kind wants none
+  /// @param expression null if the routine's `RETURN` takes no expression
   record Return(@Nullable String expression) implements Step {}
 
   /// `RETURN NEXT`.
   ///
-  /// @param expression null for what the parameters have
+  /// @param expression null to return the values of the output parameters
   record ReturnNext(@Nullable String expression) implements Step {}
 
   /// `RETURN QUERY`.
   record ReturnQuery(Source source) implements Step {}
 
-  /// `EXIT` and `CONTINUE`; and what a `RETURN` comes to.
+  /// `EXIT` and `CONTINUE`. The interpreter also uses it to unwind after a `RETURN`.
   ///
-  /// @param label of the loop or block; null for the innermost loop, and with `RETURN`
-  /// @param condition null for always
+  /// @param label the label of the loop or block; null for the innermost loop, and for `RETURN`
+  /// @param condition null if the jump is unconditional
   record Jump(Kind kind, @Nullable String label, @Nullable String condition) implements Step {
     public enum Kind {
       EXIT,
@@ -171,8 +171,8 @@ public sealed interface Step {
   ///
   /// @param level `NOTICE`, `EXCEPTION`, …
   /// @param condition a SQLSTATE or its name
-  /// @param format the texts between which the arguments go; empty if there is no message
-  /// @param options of `USING`, by their names in small letters
+  /// @param format the literal parts between the arguments; empty if there is no message
+  /// @param options the `USING` options, by lowercase name
   record Raise(
       String level,
       @Nullable String condition,
@@ -181,15 +181,15 @@ public sealed interface Step {
       Map<String, String> options)
       implements Step {}
 
-  /// `RAISE` alone, of the error that is being handled.
+  /// `RAISE` without arguments, which rethrows the error that is being handled.
   record RaiseAgain() implements Step {}
 
-  /// `CALL`; what goes out is put into the variables among its arguments.
+  /// `CALL`. Its output parameters are assigned to the variables among its arguments.
   record Call(String statement) implements Step {}
 
   /// `COMMIT` or `ROLLBACK`.
   ///
-  /// @param chain whether the next transaction is of the same kind
+  /// @param chain whether the next transaction has the same mode
   record End(boolean commit, boolean chain) implements Step {}
 
   /// `ASSERT`.
@@ -197,7 +197,7 @@ public sealed interface Step {
 
   /// `GET [STACKED] DIAGNOSTICS`.
   record Diagnostics(Map<List<String>, Item> items) implements Step {
-    /// All but the first two are of the error that is being handled.
+    /// The diagnostics items. All but the first two describe the error that is being handled.
     public enum Item {
       ROW_COUNT,
       PG_CONTEXT,

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads declarations, and the statements of PL/pgSQL that have no others in them.
+/// Parses declarations, and the PL/pgSQL statements that contain no other statements.
 record StepReader(Words words) {
   private static final Pattern COLLATE = Pattern.compile("(?i)\\bcollate\\b");
 
@@ -38,7 +38,7 @@ record StepReader(Words words) {
     return cursors.isAtDeclaration() ? cursors.declaration(name) : variable(name, ";");
   }
 
-  /// Reads what follows the name of a variable, up to one of some words.
+  /// Parses a variable declaration after its name, up to one of the tokens `ends`.
   Step.Declaration variable(String name, String... ends) {
     boolean constant = words.accept("constant");
     String type =
@@ -72,7 +72,7 @@ record StepReader(Words words) {
             .formatted(last, QuotedName.joined(name.subList(0, name.size() - 1)));
   }
 
-  /// Reads up to the semicolon.
+  /// Parses a statement up to the semicolon.
   Step step() {
     if (words.isAhead(1, ":=", "=", ".", "[")) {
       return assignment();
@@ -127,7 +127,7 @@ record StepReader(Words words) {
     return new Step.Assign(target, List.copyOf(subscripts), words.upTo(";"));
   }
 
-  /// Reads a query, or `EXECUTE` and what gives one, up to a word.
+  /// Parses a query, or `EXECUTE` with an expression, up to the token `end`.
   Step.Source source(String end) {
     if (!words.accept("execute")) {
       return new Step.Source(words.upTo(end), false, List.of());
@@ -136,7 +136,7 @@ record StepReader(Words words) {
     return new Step.Source(text, true, words.accept("using") ? words.listUpTo(end) : List.of());
   }
 
-  /// `INTO` may stand nearly anywhere, and is taken out.
+  /// Parses a SQL statement. `INTO` may appear nearly anywhere, and is removed from the text.
   private Step sql() {
     StringBuilder text = new StringBuilder(words.upTo("into", ";"));
     while (words.follows("insert", "merge") && words.is("into")) {
@@ -200,7 +200,7 @@ record StepReader(Words words) {
     return Map.copyOf(options);
   }
 
-  /// Cuts a message at each `%`; two of them stand for one.
+  /// Splits a message at each `%`; `%%` is a literal percent sign.
   private static List<String> format(String message) {
     List<String> parts = new ArrayList<>();
     StringBuilder part = new StringBuilder();

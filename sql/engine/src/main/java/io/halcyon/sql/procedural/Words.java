@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The tokens of a text of PL/pgSQL, taken one after another. Reads one text.
+/// The token stream of one PL/pgSQL text.
 final class Words {
   private final TokenList tokens;
   private final String text;
@@ -38,12 +38,13 @@ final class Words {
     return tokens.kind(at) == TokenKind.END;
   }
 
-  /// Returns whether the next token is one of some words or symbols.
+  /// Returns whether the next token is one of the given words or symbols.
   boolean is(String... words) {
     return isAt(at, words);
   }
 
-  /// Returns whether the token that is so many behind the next is.
+  /// Returns whether the token `count` positions after the next is one of the given words or
+  /// symbols.
   boolean isAhead(int count, String... words) {
     return isAt(Math.min(at + count, tokens.count() - 1), words);
   }
@@ -64,7 +65,7 @@ final class Words {
     return found;
   }
 
-  /// Requires words, one after the other.
+  /// Consumes the given words in order, or throws a syntax error.
   void expect(String... words) {
     for (String word : words) {
       if (!accept(word)) {
@@ -73,7 +74,7 @@ final class Words {
     }
   }
 
-  /// Requires `:=`, or `=` for it.
+  /// Consumes `:=` or `=`, or throws a syntax error.
   void expectAssignment() {
     if (!accept(":=", "=")) {
       throw unexpected();
@@ -107,13 +108,13 @@ final class Words {
     return text.substring(tokens.start(at - 1), tokens.end(at - 1));
   }
 
-  /// Returns whether the next token is one of some names, in quotes or not.
+  /// Returns whether the next token is one of the given names, quoted or not.
   boolean isAmong(Set<String> names) {
     return (tokens.kind(at) == TokenKind.IDENTIFIER || tokens.kind(at) == TokenKind.KEYWORD)
         && names.contains(tokens.text(at));
   }
 
-  /// Reads a name of parts with dots between.
+  /// Reads a dotted name.
   List<String> path() {
     List<String> parts = new ArrayList<>();
     do {
@@ -122,7 +123,7 @@ final class Words {
     return List.copyOf(parts);
   }
 
-  /// Reads such names with commas between.
+  /// Reads a comma-separated list of dotted names.
   List<List<String>> paths() {
     List<List<String>> paths = new ArrayList<>();
     do {
@@ -131,8 +132,8 @@ final class Words {
     return List.copyOf(paths);
   }
 
-  /// Returns the text of at least one token up to one of some words, which is next then. Those in
-  /// parentheses, brackets and `CASE` do not count.
+  /// Consumes at least one token, up to but excluding one of the given words, and returns the
+  /// consumed text. Words inside parentheses, brackets and `CASE` do not end it.
   String upTo(String... words) {
     int start = at;
     int open = 0;
@@ -158,7 +159,7 @@ final class Words {
     return text.substring(tokens.start(start), tokens.end(at - 1));
   }
 
-  /// Reads expressions with commas between, up to one of some words.
+  /// Reads comma-separated expressions, up to one of the given words.
   List<String> listUpTo(String... words) {
     String[] ends = Stream.concat(Stream.of(","), Stream.of(words)).toArray(String[]::new);
     List<String> list = new ArrayList<>();
@@ -168,7 +169,7 @@ final class Words {
     return List.copyOf(list);
   }
 
-  /// Returns whether the token before the next is one of some words.
+  /// Returns whether the last consumed token is one of the given words.
   boolean follows(String... words) {
     return at > 0 && isAt(at - 1, words);
   }

@@ -1,5 +1,6 @@
-/// PL/pgSQL, of `DO` and of functions, as far as it is run here: read by {@link
-/// io.halcyon.sql.procedural.BlockReader}, run by the session. It knows no transaction.
+/// The parser and syntax tree of the supported subset of PL/pgSQL, for `DO` and functions. Start
+/// with {@link io.halcyon.sql.procedural.BlockReader}; the session runs the result. Knows no
+/// transaction.
 @NullMarked
 package io.halcyon.sql.procedural;
 

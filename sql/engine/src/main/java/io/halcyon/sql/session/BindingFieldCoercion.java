@@ -7,7 +7,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.value.Row;
 import org.jspecify.annotations.Nullable;
 
-/// Fits fields by binding and evaluating their casts and the checks of their domains.
+/// Coerces the fields of rows by binding and evaluating their casts and domain checks.
 public final class BindingFieldCoercion implements FieldCoercion {
   @Override
   public Object applyModifier(TypeDetails.Field field, Object value) {

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/// Checks the rows that `INTO` and assignments put into variables, as `STRICT` and the settings of
-/// PL/pgSQL ask. Owned by the session's thread.
+/// Checks the rows that `INTO` and assignments store in variables, as `STRICT` and the PL/pgSQL
+/// settings require. Owned by the session's thread.
 record BlockChecks(BlockQueries queries) {
   private Severity severity(Check check) {
     return check.severity(queries.host().session().settings()::find);
   }
 
-  /// Returns how many rows of a query tell all that its `INTO` must know.
+  /// Returns how many rows of a query must be read to check its `INTO`.
   int rowsNeeded(Step.Sql sql) {
     return sql.strict() || severity(Check.TOO_MANY_ROWS) != Severity.NONE ? 2 : 1;
   }
 
   /// Checks the number of rows of a statement with `INTO`.
   ///
-  /// @param printParameters whether an error shows the values that went into the statement
+  /// @param printParameters whether an error shows the statement's parameter values
   void requireRows(Step.Sql sql, BlockQueries.Result done, BooleanSupplier printParameters) {
     boolean dynamic = sql.source().dynamic();
     Severity severity;
@@ -88,7 +88,7 @@ record BlockChecks(BlockQueries queries) {
     return name + " = '" + text.replace("'", "''") + "'";
   }
 
-  /// Checks that a row has as many columns as there are variables to take them.
+  /// Checks that a row has as many columns as there are target variables.
   void requireWidth(int columns, int targets) {
     Severity severity =
         columns == targets ? Severity.NONE : severity(Check.STRICT_MULTI_ASSIGNMENT);

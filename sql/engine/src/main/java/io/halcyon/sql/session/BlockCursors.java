@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// The cursors of PL/pgSQL: those of the session, named by variables of the type `refcursor`. So
-/// they last until the transaction ends, and a client can fetch from them. Owned by the session's
-/// thread.
+/// Runs the cursor statements of PL/pgSQL. Its cursors are session cursors, named by `refcursor`
+/// variables. They therefore last until the transaction ends, and a client can fetch from them.
+/// Owned by the session's thread.
 record BlockCursors(BlockQueries queries) {
   void open(Step.Open open) {
     Variables.Single variable = variable(open.cursor());
@@ -90,7 +90,7 @@ record BlockCursors(BlockQueries queries) {
     cursors().open(name(variable), text, scrolls, rows);
   }
 
-  /// Returns how many rows it has found.
+  /// Runs `FETCH` or `MOVE`, and returns the number of rows found.
   long fetch(Step.Fetch fetch) {
     String name = name(variable(fetch.cursor()));
     Integer count = null;

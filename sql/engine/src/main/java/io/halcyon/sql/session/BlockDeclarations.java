@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the variables that a block of PL/pgSQL declares. Owned by the session's thread.
+/// Creates the variables that a PL/pgSQL block declares. Owned by the session's thread.
 record BlockDeclarations(BlockQueries queries, Variables variables) {
   void declare(Step.Declared declared) {
     switch (declared) {
@@ -40,7 +40,8 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     declare(declaration, columns, isRow);
   }
 
-  /// `%TYPE` and `%ROWTYPE` need no right to read the table: the type of its rows tells as much.
+  /// `%TYPE` and `%ROWTYPE` need no privilege to read the table, because its row type reveals the
+  /// same.
   private List<OutputColumn> columns(String shape, Step.Declaration declaration) {
     try {
       return queries.columns(shape);
@@ -58,7 +59,7 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     }
   }
 
-  /// Temporary tables are no types, but for this.
+  /// A temporary table has no row type, but its name can still be the type of a variable.
   private List<OutputColumn> columnsOfTable(String name, SqlError noType) {
     if (!noType.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
       throw noType;
@@ -100,7 +101,7 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     single.constant = declaration.constant();
   }
 
-  /// Returns the type of the rows of a table whose columns have just been looked up.
+  /// Returns the row type of a table whose columns have just been looked up.
   private SqlType rowType(String table) {
     return queries
         .host()

@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The errors and notices of a `DO`: those that it raises, and those that it is handling. Owned by
+/// The errors and notices that a PL/pgSQL body raises, and the errors that it is handling. Owned by
 /// the session's thread.
 final class BlockErrors {
-  /// What no handler catches: the transaction is lost, or the user wants it to end.
+  /// The errors that no handler catches: the transaction must be retried, or the user has cancelled
+  /// it.
   private static final Set<String> UNCATCHABLE =
       Set.of(SqlState.QUERY_CANCELED, SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
@@ -53,7 +54,7 @@ final class BlockErrors {
 
   /// Returns the error that is being handled.
   ///
-  /// @param asker the statement that needs it
+  /// @param asker the name of the statement that needs it, for the error message
   SqlError current(String asker) {
     if (handled.isEmpty()) {
       throw new SqlError(
@@ -63,7 +64,7 @@ final class BlockErrors {
     return handled.element();
   }
 
-  /// Returns something of the error that is being handled; an empty text if it has none such.
+  /// Returns a field of the error that is being handled; an empty string if the field is not set.
   String diagnostic(Step.Diagnostics.Item item) {
     SqlError error = current("GET STACKED DIAGNOSTICS");
     SqlError.Subject subject =
@@ -86,7 +87,7 @@ final class BlockErrors {
     return found == null ? "" : found;
   }
 
-  /// Returns what a `RAISE` says.
+  /// Returns the error or notice of a `RAISE`.
   SqlError raised(Step.Raise raise) {
     String condition = option(raise, "errcode", raise.condition());
     String usual =

@@ -12,15 +12,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the body of a `DO`, a procedure or a function runs within, and the procedures that it
-/// calls: who hears its notices, and whether it may end the transaction
+/// The environment in which the body of a `DO`, procedure or function runs, shared with the
+/// procedures that it calls. Decides where notices go, and whether the body may end the transaction
 /// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
 final class BlockHost {
   private final SqlSession session;
   private final @Nullable Client client;
   private final BiConsumer<String, SqlError> notices;
   private final List<Rows> loops = new ArrayList<>();
-  // How many of what is around forbid ending the transaction, and how many have a savepoint in it.
+  // The number of enclosing scopes that forbid transaction control, and the number that hold a
+  // savepoint.
   private int atomic;
   private int guarded;
   private boolean ended;
@@ -36,7 +37,8 @@ final class BlockHost {
     this.atomic = mayEnd ? 0 : 1;
   }
 
-  /// Of a client's own statement, which is about to begin; it is told of notices at once.
+  /// Returns the environment of a client's top-level statement, which is about to begin. Notices go
+  /// to the client immediately.
   static BlockHost of(SqlSession session, Client client) {
     return new BlockHost(
         session,
@@ -45,7 +47,8 @@ final class BlockHost {
         session.state() == SqlSession.State.IDLE);
   }
 
-  /// Of a function, whose notices are those of the statement that calls it.
+  /// Returns the environment of a function, whose notices are added to those of the calling
+  /// statement.
   static BlockHost of(SqlSession session, Notices notices) {
     return new BlockHost(session, null, notices::add, false);
   }
@@ -54,7 +57,8 @@ final class BlockHost {
     return session;
   }
 
-  /// Returns who is told of notices after each statement; null if the one around is left to.
+  /// Returns the client that gets the notices after each statement; null if the enclosing statement
+  /// sends them.
   @Nullable Client client() {
     return client;
   }
@@ -63,7 +67,7 @@ final class BlockHost {
     notices.accept(level, notice);
   }
 
-  /// Does what must not end the transaction.
+  /// Runs work that must not end the transaction.
   <R extends @Nullable Object> R atomically(Supplier<R> work) {
     atomic++;
     try {
@@ -73,7 +77,7 @@ final class BlockHost {
     }
   }
 
-  /// Does what is undone by a savepoint if it fails.
+  /// Runs work inside a subtransaction, which the caller rolls back to a savepoint on failure.
   <R extends @Nullable Object> R guarded(Supplier<R> work) {
     guarded++;
     try {
@@ -83,7 +87,8 @@ final class BlockHost {
     }
   }
 
-  /// A loop goes through rows, in whichever transactions, until the result is run.
+  /// Registers the rows of a loop, so that they survive the end of the transaction. Running the
+  /// result unregisters them.
   Runnable loopsOver(Rows rows) {
     loops.add(rows);
     return () -> loops.remove(rows);
@@ -91,7 +96,7 @@ final class BlockHost {
 
   /// Ends the transaction, and begins another.
   ///
-  /// @throws SqlError 2D000 if it is not the body's to end
+  /// @throws SqlError 2D000 if transaction control is not allowed here
   void end(Step.End end) {
     if (atomic > 0) {
       throw new SqlError(
@@ -117,7 +122,7 @@ final class BlockHost {
     session.beginAnother(end.chain() ? was : session.defaultMode());
   }
 
-  /// Returns whether a transaction was ended, so that there is no beginning again.
+  /// Returns whether the body has ended a transaction, so that it cannot be retried.
   boolean hasEnded() {
     return ended;
   }

@@ -34,8 +34,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Has the engine work out the expressions and run the SQL of a `DO`, a function or a procedure,
-/// and puts what they give into its variables. Each is bound whenever it is run, with the variables
+/// Evaluates the expressions and runs the SQL of a `DO`, function or procedure through the engine,
+/// and assigns the results to variables. Each text is bound at every execution, with the variables
 /// as constants. Owned by the session's thread.
 final class BlockQueries {
   private final BlockHost host;
@@ -43,7 +43,7 @@ final class BlockQueries {
   private final Variables variables;
   private final Map<String, List<Statement>> parsed;
 
-  /// @param parsed where the texts of the body are kept once they have been read
+  /// @param parsed the cache of the body's parsed SQL texts
   BlockQueries(BlockHost host, Variables variables, Map<String, List<Statement>> parsed) {
     this.host = host;
     this.session = host.session();
@@ -54,11 +54,11 @@ final class BlockQueries {
   /// A value with its type.
   record Typed(SqlType type, @Nullable Object value) {}
 
-  /// What a statement has come to.
+  /// The result of a statement.
   ///
-  /// @param count of the rows that it has returned or changed; -1 if it is not about rows
-  /// @param first null if it has returned none
-  /// @param changes whether it is one that changes rows
+  /// @param count the number of rows returned or modified; -1 if the statement has no row count
+  /// @param first the first batch; null if no rows were returned
+  /// @param changes whether the statement is DML
   /// @param using the values of its parameters
   record Result(
       List<OutputColumn> columns,
@@ -78,7 +78,7 @@ final class BlockQueries {
     return session.engine().prepare(only(query), List.of(), session.context(variables)).columns();
   }
 
-  /// Returns the statements of a text that stands in the body.
+  /// Returns the parsed statements of a static text in the body.
   List<Statement> statements(String sql) {
     return parsed.computeIfAbsent(sql, _ -> Scripts.parse(sql).statements());
   }
@@ -99,7 +99,7 @@ final class BlockQueries {
     return statements.getFirst();
   }
 
-  /// Returns the value of an expression, which may go on as a select list does.
+  /// Returns the value of an expression, which may be followed by clauses as a select list is.
   Typed value(String expression) {
     if (variables.named(expression) instanceof Variables.Single variable) {
       return variable.typed();
@@ -123,15 +123,15 @@ final class BlockQueries {
     return Boolean.TRUE.equals(value(condition, Types.BOOL));
   }
 
-  /// Returns a value as a client would be sent it.
+  /// Returns the value of an expression in the client's text format.
   @Nullable String text(String expression) {
     Typed typed = value(expression);
     Object value = typed.value();
     return value == null ? null : TextFormats.write(typed.type(), value, session.context());
   }
 
-  /// Evaluates an expression whose value is passed on without its collation: it has that of its
-  /// type.
+  /// Evaluates an expression whose value is passed as a parameter. The value gets the default
+  /// collation of its type.
   Typed parameter(String expression) {
     Typed given = value(expression);
     SqlType type = given.type();
@@ -146,7 +146,7 @@ final class BlockQueries {
     return new Typed(type.collated(declared.collation()), given.value());
   }
 
-  /// Runs SQL to its end; of several statements the last counts.
+  /// Runs SQL to completion, and returns the result of its last statement.
   Result run(Step.Source source) {
     List<Statement> statements = statements(source);
     List<Typed> using = Lists.map(source.using(), this::parameter);
@@ -157,7 +157,8 @@ final class BlockQueries {
     return result;
   }
 
-  /// Runs a statement; a query only for its first rows, so that the others have no effects.
+  /// Runs a statement. A query is limited to its first rows, so that the remaining rows have no
+  /// side effects.
   Result first(Step.Source source, int rows) {
     Statement statement = only(statements(source));
     return run(
@@ -171,9 +172,9 @@ final class BlockQueries {
     return opened(source).rows();
   }
 
-  /// Rows that may outlast the variables whose values their query has.
+  /// Open rows that may outlast the variables whose values their query captured.
   ///
-  /// @param bytes of those, and of its text if that was put together
+  /// @param bytes the size of those values, plus the query's text if it is dynamic
   record Opened(Rows rows, long bytes) {}
 
   Opened opened(Step.Source source) {
@@ -258,7 +259,7 @@ final class BlockQueries {
     if (OwnStatements.isOne(statement)) {
       throw SqlError.unsupported("this statement in DO or a function");
     }
-    // What is kept in the catalog as text must not depend on them.
+    // A definition that the catalog stores as text must not depend on variables.
     boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
     SessionContext context =
         session.context(lasting ? null : withVariables ? variables : variables.onlyTables());
@@ -283,7 +284,7 @@ final class BlockQueries {
     return held.equals(given) ? prepared : engine.prepare(statement, held, context);
   }
 
-  /// A row that was made before its type was altered has its fields in their old places.
+  /// A row that was created before its type was altered has its fields in their old positions.
   private static SqlType asHeld(SqlType was, SqlType now) {
     return was.isComposite() && !was.hasFieldsOf(now) ? Types.RECORD.withFields(was.fields()) : was;
   }
@@ -296,7 +297,8 @@ final class BlockQueries {
         columns.get(column).type(), rows == null ? null : rows.columns().get(column).get(row));
   }
 
-  /// Puts a row into variables, or into the fields of one; those that are too many get NULL.
+  /// Assigns a row to variables, or to the fields of a single row variable. Surplus targets get
+  /// NULL.
   ///
   /// @param rows null for a row of NULLs
   void assign(
@@ -312,7 +314,7 @@ final class BlockQueries {
     assignEach(takers, columns, rows, row);
   }
 
-  /// Puts each column of a row into its own variable, even if that is a single row variable.
+  /// Assigns each column of a row to its own variable, even if the only target is a row variable.
   void assignEach(
       List<? extends Variables.Variable> takers,
       List<OutputColumn> columns,
@@ -330,7 +332,7 @@ final class BlockQueries {
     }
   }
 
-  /// Puts a value into one variable, or the fields of a row into several.
+  /// Assigns a value to one variable, or the fields of a row to several.
   void spread(List<Variables.Variable> targets, Typed value) {
     if (targets.size() == 1) {
       assign(targets.getFirst(), value);
@@ -406,7 +408,7 @@ final class BlockQueries {
     variables.set(target, converted(value, column.type(), column.modifier()));
   }
 
-  /// Converts as for storing, or else by way of text (PostgreSQL manual, 43.5.1).
+  /// Converts by an assignment cast, or else through text (PostgreSQL manual, 43.5.1).
   @Nullable Object converted(Typed given, SqlType type, int modifier) {
     SqlType plain = type.declaredAs(null);
     SessionContext context = session.context();

@@ -15,15 +15,15 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The rounds of a loop in a `DO`. Owned by the session's thread.
+/// Iterates a PL/pgSQL loop. Owned by the session's thread.
 interface BlockRounds extends AutoCloseable {
-  /// Sets the loop's variables for one more round; returns false if there is none.
+  /// Sets the loop's variables for the next iteration; returns false if there is none.
   boolean next();
 
   @Override
   default void close() {}
 
-  /// Begins a loop; a variable of its own is declared.
+  /// Starts a loop, and declares its loop variable if it has its own.
   static BlockRounds of(Step.Rounds rounds, BlockQueries queries, Variables variables) {
     return switch (rounds) {
       case Step.While(String condition) -> () -> condition == null || queries.holds(condition);
@@ -68,7 +68,7 @@ interface BlockRounds extends AutoCloseable {
           SqlState.DATATYPE_MISMATCH,
           "FOREACH expression must yield an array, not type " + given.type());
     }
-    // Nobody can name it, but it takes memory.
+    // An unnamed variable accounts for the array's memory.
     var _ = variables.declare("", given.type(), array);
     List<Variables.Variable> targets = Lists.map(over.targets(), variables::target);
     if (over.dimensions() > array.dimensions()) {
@@ -101,9 +101,10 @@ interface BlockRounds extends AutoCloseable {
     };
   }
 
-  /// Goes through the rows of a query as a cursor does.
+  /// Iterates over the rows of a query, as a cursor does.
   final class OfRows implements BlockRounds {
-    /// A loop that is left early has locked at most so many rows ahead, as in PostgreSQL.
+    /// The fetch sizes. A loop that exits early has locked at most this many rows ahead, as in
+    /// PostgreSQL.
     private static final int FIRST_ROWS = 10;
 
     private static final int MORE_ROWS = 50;
@@ -129,7 +130,7 @@ interface BlockRounds extends AutoCloseable {
         batch = rows.next(first ? FIRST_ROWS : MORE_ROWS);
         row = 0;
       }
-      // Without any rows the variables become NULL; else they keep the last.
+      // If there are no rows, the variables become NULL; otherwise they keep the last row.
       if (batch != null || first) {
         queries.assign(targets, rows.columns(), batch, row);
       }

@@ -28,11 +28,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
-/// that has ended them early; null if they have come to their end.
+/// Interprets a PL/pgSQL block in the current transaction. A method that runs statements returns
+/// the {@link Jump} that ended them early, or null if they ran to completion.
 final class BlockRunner {
-  /// No two blocks share a name, nor one with a client: that of a block whose error was not handled
-  /// stays, and must not be taken for its caller's.
+  /// Makes savepoint names unique among blocks and distinct from a client's. The savepoint of a
+  /// block with an unhandled error remains, and must not be mistaken for its caller's.
   private static final AtomicLong SAVEPOINTS = new AtomicLong();
 
   private static final String OPERAND = "case operand";
@@ -48,7 +48,7 @@ final class BlockRunner {
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
   private Map<String, String> directives = Map.of();
-  // Stays at the statement that has failed; null before the first.
+  // The statement being run; null before the first. After an error it remains the failed statement.
   private @Nullable LocatedStep current;
 
   /// @param result null for a `DO`
@@ -76,14 +76,14 @@ final class BlockRunner {
       BlockQueries queries = new BlockQueries(host, new Variables(memory, false), new HashMap<>());
       var _ = new BlockRunner(queries, memory, null).outermost(block, () -> "inline_code_block");
     } catch (SqlError e) {
-      // Its position would be one in a text that the client has not sent.
+      // The error's position would refer to a text that the client did not send.
       throw e.nowhere();
     }
   }
 
-  /// Returns whether it has ended with a `RETURN`.
+  /// Runs the outermost block, and returns whether it ended with a `RETURN`.
   ///
-  /// @param name of the routine, for the call stack
+  /// @param name the routine's name, for the call stack
   boolean outermost(Step.Block block, Supplier<String> name) {
     directives = block.directives();
     variables.resolveConflictsBy(option("variable_conflict", PlpgsqlSettings.VARIABLE_CONFLICT));
@@ -156,7 +156,7 @@ final class BlockRunner {
   }
 
   private @Nullable Jump run(List<LocatedStep> steps) {
-    // Also a loop that asks nothing of the engine must end when it is cancelled.
+    // Even a loop that never calls the engine must end when it is cancelled.
     memory.requireGoing();
     LocatedStep enclosing = current;
     for (LocatedStep step : steps) {

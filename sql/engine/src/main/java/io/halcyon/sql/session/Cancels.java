@@ -3,12 +3,13 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.statement.EngineSession;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps cancels and timeouts to the request that they are meant for: one holds for all that is
-/// left of it, and is nothing to the next. Thread-safe.
+/// Scopes a cancel or statement timeout to the request that it was meant for. It applies to the
+/// rest of that request, and never to the next. Thread-safe.
 ///
-/// A cancel ends the waits of the session's transaction at once. Others are let be at first: a
-/// commit, a transaction beside (for a sequence, say), the tidying up after the cancel. Whoever
-/// carries those out is reminded once a second, and gives up on a cluster that does not answer.
+/// A cancel ends the waits of the session's transaction immediately. Other work continues at first:
+/// a commit, an internal transaction (for a sequence, say), or the cleanup after the cancel. A
+/// callback reminds that work once a second, so that it gives up on a cluster that does not
+/// respond.
 final class Cancels {
   private static final long REMINDER_MILLIS = 1_000;
 
@@ -30,7 +31,7 @@ final class Cancels {
     reminded = whom;
   }
 
-  /// A request begins, unless one is under way.
+  /// Starts a request, unless one is in progress.
   synchronized void asked() {
     if (!underWay) {
       underWay = true;
@@ -60,10 +61,10 @@ final class Cancels {
     }
   }
 
-  /// Cancels the request under way unless the result is closed in time; nothing within another
-  /// watch. For the session's thread.
+  /// Cancels the current request unless the result is closed in time. Does nothing inside another
+  /// watch. Called by the session's thread.
   ///
-  /// @param millis 0 for never
+  /// @param millis 0 for no timeout
   Timeouts.Watch watch(long millis) {
     if (watching) {
       return () -> {};
@@ -84,7 +85,7 @@ final class Cancels {
     }
   }
 
-  /// Returns whether the last request has taken too long.
+  /// Returns whether the last request timed out.
   synchronized boolean isLate() {
     return late;
   }

@@ -10,20 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Parameters as clients send them: types by their OIDs, values as texts. Stateless.
+/// Decodes parameters as clients send them: types as OIDs, values as text. Stateless.
 public final class ClientParameters {
   private ClientParameters() {}
 
-  /// Returns the type of an OID: `unknown` for 0, and for a domain the type below.
+  /// Returns the type of an OID: `unknown` for 0, and the base type for a domain.
   ///
-  /// @throws SqlError 42704 if there is none
+  /// @throws SqlError 42704 if there is no such type
   public static SqlType type(int oid, SqlSession session) {
     SqlType builtIn = oid == 0 ? Types.UNKNOWN : Types.find(oid);
     return builtIn == null ? session.consult(context -> own(oid, context)) : builtIn;
   }
 
-  /// Returns the OIDs that describe parameters. A type of a user's that the client declared keeps
-  /// its OID, though a domain is read as the type below: drivers refuse any other answer.
+  /// Returns the OIDs that describe parameters. A user-defined type that the client declared keeps
+  /// its OID, although a domain is read as its base type, because drivers reject any other OID.
   public static List<Integer> described(List<Integer> declared, List<SqlType> resolved) {
     List<Integer> oids = new ArrayList<>();
     for (SqlType type : resolved) {
@@ -45,9 +45,9 @@ public final class ClientParameters {
     return type.declaredAs(null);
   }
 
-  /// Returns the value that a text means. A name, as for `nextval($1)`, is looked up now.
+  /// Parses a value from text. An object name, as in `nextval($1)`, is resolved now.
   ///
-  /// @throws SqlError if it means none
+  /// @throws SqlError if the text is not a valid value
   public static Object value(SqlType type, String text, SqlSession session) {
     return Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)
         ? session.consult(context -> TextFormats.read(type, -1, text, context))

@@ -22,9 +22,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The data of one `COPY FROM`: reads it from the client, converts its fields and gives them to the
-/// table in batches. An error names the line on which its row begins. Owned by the session's
-/// thread.
+/// Reads the data of one `COPY FROM` from the client, converts its fields and inserts them in
+/// batches. An error names the line on which its row begins. Owned by the session's thread.
 final class CopyFrom {
   private static final int BATCH_BYTES_MAX = 4 << 20;
   private static final int SHOWN_CHARS_MAX = 100;
@@ -38,7 +37,8 @@ final class CopyFrom {
   private final List<OutputColumn> columns;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
   private final long[] lines = new long[Batch.ROWS];
-  // For each column; made for each batch, since their memory budget is never released.
+  // Applies each column's type modifier. Recreated for each batch, because their memory budget is
+  // never released.
   private List<UnaryOperator<Object>> modifiers = List.of();
   private long bytes;
 
@@ -203,7 +203,7 @@ final class CopyFrom {
     return "COPY " + table + ", line " + line;
   }
 
-  /// Returns the error of a line with the wrong fields, with the likely cause.
+  /// Returns the error for a line with the wrong fields, with a hint at the likely cause.
   private SqlError malformed(String message, List<?> fields, long line) {
     SqlError error = new SqlError(SqlState.BAD_COPY_FILE_FORMAT, message).withContext(place(line));
     if (isEmptyLine(fields)) {

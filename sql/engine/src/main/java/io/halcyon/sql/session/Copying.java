@@ -87,7 +87,8 @@ final class Copying {
     return "COPY " + count;
   }
 
-  /// Returns the columns that could be copied in again; none of what is no stored table.
+  /// Returns the columns that `COPY FROM` would accept; empty if the relation is not a stored
+  /// table.
   private List<String> copied(DataStatement.Copy copy) {
     List<String> name = Objects.requireNonNull(copy.table()).parts();
     return session.consult(context ->
@@ -98,7 +99,7 @@ final class Copying {
             : List.of());
   }
 
-  /// Returns the query of a table's rows.
+  /// Returns a query that selects the table's rows.
   private Query select(DataStatement.Copy copy) {
     Position at = copy.at();
     List<Query.Item> items = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a query, taken a few at a time. Owned by the session's thread.
+/// The rows of a query, fetched a limited number at a time. Owned by the session's thread.
 public final class Cursor implements AutoCloseable {
   private final Rows rows;
   private @Nullable Batch rest;
@@ -23,7 +23,7 @@ public final class Cursor implements AutoCloseable {
 
   /// Returns the next rows.
   ///
-  /// @param most how many at most
+  /// @param most the maximum number of rows
   /// @return null if there are no more
   public @Nullable Batch next(long most) {
     Batch batch = rest;
@@ -52,7 +52,7 @@ public final class Cursor implements AutoCloseable {
     return batch.select(kept, kept.length);
   }
 
-  /// Returns how many rows have been taken.
+  /// Returns the number of rows fetched so far.
   long returned() {
     return returned;
   }
@@ -65,7 +65,7 @@ public final class Cursor implements AutoCloseable {
     return rows.isOpen();
   }
 
-  /// Returns the command tag of what has been returned.
+  /// Returns the command tag for the rows fetched so far.
   public String tag() {
     return rows.tag(returned);
   }

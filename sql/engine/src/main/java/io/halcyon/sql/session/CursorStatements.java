@@ -17,9 +17,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A session's cursors, and the statements about them. Owned by its thread.
+/// Holds a session's cursors, and runs `DECLARE`, `FETCH`, `MOVE` and `CLOSE`. Owned by the
+/// session's thread.
 final class CursorStatements {
-  /// What the operators of a small query take while it is open.
+  /// The memory that the operators of a small query use while it is open.
   private static final int CURSOR_BYTES = 8 << 10;
 
   private record Declared(NamedCursor named, FetchedRows rows) {}
@@ -65,7 +66,7 @@ final class CursorStatements {
     return portal == null ? null : new FetchedRows(portal, null);
   }
 
-  /// @param types of the parameters of its query, if a protocol has given it any
+  /// @param types the types of the query's parameters, if the protocol supplied any
   void declare(
       SessionStatement.DeclareCursor declare,
       List<SqlType> types,
@@ -111,7 +112,7 @@ final class CursorStatements {
     client.done("DECLARE CURSOR");
   }
 
-  /// Opens one for PL/pgSQL.
+  /// Opens a cursor for PL/pgSQL.
   void open(String name, String query, boolean scrolls, Supplier<BlockQueries.Opened> opener) {
     requireFree(name);
     BlockQueries.Opened opened = opener.get();
@@ -134,7 +135,7 @@ final class CursorStatements {
     }
   }
 
-  /// @param bytes of the values that its query was given
+  /// @param bytes the size of the query's parameter values
   private void add(NamedCursor named, Rows rows, long bytes) {
     long size =
         CURSOR_BYTES
@@ -154,7 +155,7 @@ final class CursorStatements {
     return "<unnamed portal %d>".formatted(++unnamed);
   }
 
-  /// Returns one that is not a portal of the protocol.
+  /// Returns a declared cursor, ignoring the protocol's portals.
   ///
   /// @throws SqlError 34000 if there is none
   FetchedRows declared(String name) {
@@ -165,7 +166,7 @@ final class CursorStatements {
     return declared;
   }
 
-  /// One that has been closed may not have been forgotten yet.
+  /// Returns an open cursor, or null. A closed cursor may still be in the map.
   private @Nullable FetchedRows find(String name) {
     Declared declared = cursors.get(name);
     return declared != null && declared.rows().isOpen() ? declared.rows() : null;
@@ -191,7 +192,7 @@ final class CursorStatements {
         SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
   }
 
-  /// @param name null for all
+  /// @param name null for all cursors
   void close(@Nullable String name) {
     if (name == null) {
       cursors.clear().forEach(declared -> declared.rows().close());
@@ -203,7 +204,7 @@ final class CursorStatements {
     }
   }
 
-  /// Forgets those that have ended with their transaction or savepoint.
+  /// Removes the cursors that have ended with their transaction or savepoint.
   void forgetClosed() {
     cursors.removeIf(declared -> !declared.rows().isOpen());
   }

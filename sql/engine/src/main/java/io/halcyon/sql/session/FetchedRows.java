@@ -12,22 +12,23 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a cursor as `FETCH` and `MOVE` go through them. One that scrolls keeps the rows that
-/// it has read. Owned by the session's thread.
+/// A cursor with its position, as `FETCH` and `MOVE` navigate it. A scrollable cursor buffers the
+/// rows that it has read. Owned by the session's thread.
 final class FetchedRows {
   private final Cursor cursor;
   private final @Nullable ReadRows read;
 
-  /// The row that it is on, counted from 1; the last one if it is behind them all.
+  /// The current row, counted from 1; the last row if the cursor is past the end.
   private long position;
 
   private boolean behind;
 
-  // Functions that its query calls, and the body of a loop over it, can name it.
+  // Guards against reentrant use: functions that the query calls, and the body of a loop over the
+  // cursor, can name it.
   private boolean fetching;
   private boolean pinned;
 
-  /// @param read empty; null unless it scrolls
+  /// @param read an empty buffer for a scrollable cursor; otherwise null
   FetchedRows(Cursor cursor, @Nullable ReadRows read) {
     this.cursor = cursor;
     this.read = read;
@@ -38,9 +39,9 @@ final class FetchedRows {
     return cursor.columns();
   }
 
-  /// Moves as a `FETCH` or `MOVE` says, and returns how many rows that has found.
+  /// Runs a `FETCH` or `MOVE`, and returns the number of rows found.
   ///
-  /// @throws SqlError 55000 if it would have to go back, and does not scroll
+  /// @throws SqlError 55000 if the cursor would have to move backward and is not scrollable
   long fetch(SessionStatement.Fetch fetch, Consumer<Batch> taker) {
     if (fetching) {
       throw new SqlError(
@@ -55,13 +56,13 @@ final class FetchedRows {
     }
   }
 
-  /// A loop goes through it until it closes it.
+  /// Pins the cursor for a loop, which alone may close it.
   Rows pin() {
     pinned = true;
     return cursor.rows();
   }
 
-  /// @throws SqlError 24000 if it is not to be closed now
+  /// @throws SqlError 24000 if the cursor is pinned or active, and so must not be closed
   void requireUnused(String name) {
     if (pinned || fetching) {
       throw new SqlError(
@@ -155,7 +156,7 @@ final class FetchedRows {
 
   private long backward(long most, Consumer<Batch> taker) {
     ReadRows kept = scrolled();
-    // How many rows there are before it.
+    // The number of rows before the current position.
     long before = behind ? position : Math.max(0, position - 1);
     long count = 0;
     while (count < most && before > 0) {

@@ -26,7 +26,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes values fit the modifiers of their types: lengths, precisions. Stateless.
+/// Coerces values to their type modifiers, such as lengths and precisions, and checks their
+/// domains. Stateless.
 public final class Fitted {
   private Fitted() {}
 
@@ -34,7 +35,7 @@ public final class Fitted {
     return compiled(type, modifier, context).apply(value);
   }
 
-  /// Returns what fits many values of one type. Not thread-safe.
+  /// Returns a function that coerces many values of one type. The function is not thread-safe.
   static UnaryOperator<Object> compiled(SqlType type, int modifier, SessionContext context) {
     if (modifier < 0) {
       return UnaryOperator.identity();
@@ -49,9 +50,9 @@ public final class Fitted {
     };
   }
 
-  /// Returns a value made to fit a field of a row.
+  /// Coerces a value to a field of a row.
   ///
-  /// @throws SqlError 23502 or 23514 if it is no value of the field's domain
+  /// @throws SqlError 23502 or 23514 if the value violates the field's domain
   public static @Nullable Object to(
       TypeDetails.Field field, @Nullable Object value, SessionContext context) {
     SqlType type = field.type();
@@ -60,8 +61,8 @@ public final class Fitted {
     return fitted;
   }
 
-  /// Returns a row with its fields converted to those of a type, as they are when they are stored.
-  /// It stays as it is if they cannot be.
+  /// Returns a row with its fields converted to those of a type by assignment casts. Returns it
+  /// unchanged if there are no such casts.
   public static Row assigned(Row row, SqlType type, SessionContext context) {
     List<TypeDetails.Field> fields = type.fields();
     if (fields.size() != row.values().length
@@ -87,7 +88,7 @@ public final class Fitted {
     return Row.of(type, values);
   }
 
-  /// Requires that the fields of a row, or of all rows of an array, are of their domains.
+  /// Checks the domain constraints of the fields of a row, or of all rows of an array.
   public static void requireFields(SqlType type, @Nullable Object value, SessionContext context) {
     if (value instanceof SqlArray array && array.elementType().isComposite()) {
       array.list().forEach(element -> requireFields(array.elementType(), element, context));

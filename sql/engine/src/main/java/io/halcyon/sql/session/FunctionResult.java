@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what one call of a function returns, as values of its columns' types. Owned by the
+/// Collects the result of one function call, converted to the types of its columns. Owned by the
 /// session's thread.
 final class FunctionResult {
   private final List<OutputColumn> columns;
@@ -31,8 +31,8 @@ final class FunctionResult {
   /// Null stands for a row that is NULL.
   private final List<@Nullable Object @Nullable []> rows = new ArrayList<>();
 
-  /// @param isRow whether it is a row, however few its columns
-  /// @param parameters those that go out
+  /// @param isRow whether the result is a row, however few its columns
+  /// @param parameters the output parameters
   FunctionResult(
       List<OutputColumn> columns,
       boolean isRow,
@@ -46,7 +46,7 @@ final class FunctionResult {
     this.memory = memory;
   }
 
-  /// Takes the value of an expression.
+  /// Adds the value of an expression.
   void add(String expression) {
     if (queries.variables().named(expression) instanceof Variables.Composite row
         && isRow
@@ -57,7 +57,7 @@ final class FunctionResult {
     }
   }
 
-  /// Takes what a `RETURN NEXT` means.
+  /// Adds the row of a `RETURN NEXT`.
   void addNext(@Nullable String expression) {
     if (expression == null && parameters.isEmpty()) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "RETURN NEXT must have a parameter");
@@ -78,9 +78,9 @@ final class FunctionResult {
     keep(parameters.stream().<@Nullable Object>map(Variables::valueOf).toArray());
   }
 
-  /// Takes the rows of a query and closes it; returns how many they were.
+  /// Adds the rows of a query, closes it, and returns the number of rows.
   ///
-  /// @param all false for the first only
+  /// @param all false to add only the first row
   long addAll(Rows query, boolean all) {
     try (query) {
       long count = 0;
@@ -113,7 +113,7 @@ final class FunctionResult {
             fields.stream().<@Nullable Object>map(Typed::value).toArray()));
   }
 
-  /// @param lenient whether a value is converted by way of its text if need be
+  /// @param lenient whether to convert a value through text if necessary
   private void add(List<Typed> given, boolean lenient) {
     List<Typed> values = given;
     if (isRow && given.size() == 1 && given.getFirst().value() instanceof Row row) {

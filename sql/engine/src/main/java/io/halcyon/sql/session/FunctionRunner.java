@@ -36,10 +36,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the body of a user's function or procedure, once, in the transaction under way
+/// Runs one call of a user-defined function or procedure in the current transaction
 /// (docs/adr/0072). Owned by the session's thread.
 final class FunctionRunner {
-  /// For as long as a catalog has the function; for all sessions.
+  /// Parsed bodies, shared by all sessions and cached for as long as a catalog has the function.
   private static final Map<FunctionDescriptor, Body> BODIES =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -49,9 +49,9 @@ final class FunctionRunner {
   private final Variables variables;
   private final BlockQueries queries;
 
-  /// What has been read of a function's text.
+  /// A parsed function body.
   ///
-  /// @param block null if it is in SQL
+  /// @param block null for a SQL function
   private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
 
   private FunctionRunner(BlockHost host, Routine routine, MemoryBudget memory) {
@@ -108,7 +108,7 @@ final class FunctionRunner {
           routine.descriptor().name(),
           () -> firing == null ? runner.call(arguments) : runner.fire(firing));
     } catch (SqlError e) {
-      // Its position would be one in a text that the client has not sent.
+      // The error's position would refer to a text that the client did not send.
       throw e.nowhere();
     } finally {
       host.session().runningFunction = caller;
@@ -139,11 +139,11 @@ final class FunctionRunner {
         throw noReturn("function");
       }
     }
-    // Void is an empty text in PL/pgSQL, and null in SQL.
+    // Void is an empty string in PL/pgSQL, and null in SQL.
     return function.returnsSet() ? result.set() : nothing && block != null ? "" : result.value();
   }
 
-  /// Declares the parameters, by name and by number; returns those that go out.
+  /// Declares the parameters by name and by number, and returns the output parameters.
   private List<Variables.Variable> declare(@Nullable Object[] arguments) {
     List<Variables.Variable> outputs = new ArrayList<>();
     int given = 0;
@@ -157,7 +157,7 @@ final class FunctionRunner {
           column.type().isRow()
               ? Variables.Composite.of(column.type())
               : new Variables.Single(column);
-      // To SQL those that only go out are the names of columns.
+      // In a SQL function, OUT parameters only name the result's columns.
       if (mode.takes() || body.block() != null) {
         variables.declare(column.name(), variable);
         variables.declare("$" + ((body.block() == null ? given : i) + 1), variable);
@@ -172,7 +172,7 @@ final class FunctionRunner {
     return outputs;
   }
 
-  /// @param result takes the rows of the last; null if nothing does
+  /// @param result receives the rows of the last statement; null to discard them
   private void runStatements(@Nullable FunctionResult result) {
     List<Statement> statements = queries.statements(routine.descriptor().body());
     CallStack stack = queries.host().session().callStack;
@@ -183,7 +183,7 @@ final class FunctionRunner {
       try {
         if (result != null && i == statements.size() - 1) {
           boolean all = routine.descriptor().returnsSet();
-          // Rows that are not returned are to have no effects, no locks and no errors.
+          // Rows that are not returned must cause no side effects, locks or errors.
           Statement last =
               !all && statements.get(i) instanceof Query query && !query.changesRows()
                   ? query.limitedByDefault(1)

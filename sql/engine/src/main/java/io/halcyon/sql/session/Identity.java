@@ -2,11 +2,11 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.context.Oversight;
 
-/// Who is connected.
+/// The identity of a connection.
 ///
-/// @param database the name that the one of `databaseId` had when the session began
-/// @param authenticated whether the user has proved who he is; else he is believed
-/// @param oversight watches over what he does
+/// @param database the name that the database `databaseId` had when the session began
+/// @param authenticated whether the user was authenticated; otherwise the name is trusted
+/// @param oversight the hook that audits the user's actions and enforces quotas
 public record Identity(
     String user,
     String database,

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Prepared statements, portals or cursors of a session, and the memory for them. Owned by its
-/// thread.
+/// A session's prepared statements, portals or cursors by name, with memory accounting. Owned by
+/// the session's thread.
 ///
-/// @param <T> what is kept
+/// @param <T> the type of the entries
 public final class KeptByName<T> {
   private record Kept<T>(T value, long bytes) {}
 
@@ -31,19 +31,20 @@ public final class KeptByName<T> {
     return found == null ? null : found.value;
   }
 
-  /// Keeps something, in place of what has had the name.
+  /// Adds an entry, replacing any entry with the same name.
   ///
   /// @param size in bytes
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no memory; then the name has nothing
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is not enough memory; the name then has
+  ///     no entry
   public void put(String name, T value, long size) {
     var _ = remove(name);
     resize(size);
     kept.put(name, new Kept<>(value, size));
   }
 
-  /// Returns what sets the bytes that the current holder of a name takes beyond its size. That
-  /// returns false if there is no memory, or once the holder is gone.
-  @SuppressWarnings("ReferenceEquality") // a later holder may look alike
+  /// Returns a callback that sets how many bytes the name's current entry uses beyond its initial
+  /// size. The callback returns false if there is not enough memory, or once the entry is removed.
+  @SuppressWarnings("ReferenceEquality") // a later entry may be equal
   public LongPredicate extraMemory(String name) {
     Kept<T> first = Objects.requireNonNull(kept.get(name));
     return extra -> {
@@ -58,12 +59,12 @@ public final class KeptByName<T> {
     };
   }
 
-  /// Keeps something that counts for as much as what has the name now.
+  /// Replaces an entry, keeping its accounted size.
   public void replace(String name, T value) {
     kept.computeIfPresent(name, (_, before) -> new Kept<>(value, before.bytes));
   }
 
-  /// Returns what has had the name.
+  /// Removes an entry and returns it; null if there is none.
   public @Nullable T remove(String name) {
     Kept<T> gone = kept.remove(name);
     if (gone == null) {
@@ -73,7 +74,7 @@ public final class KeptByName<T> {
     return gone.value;
   }
 
-  /// Removes all; returns them.
+  /// Removes all entries and returns them.
   public List<T> clear() {
     List<T> all = Lists.map(List.copyOf(kept.values()), Kept::value);
     kept.clear();
@@ -81,7 +82,7 @@ public final class KeptByName<T> {
     return all;
   }
 
-  /// Returns whether there is one of some kind.
+  /// Returns whether any entry matches.
   public boolean any(Predicate<T> kind) {
     return Lists.any(kept.values(), each -> kind.test(each.value));
   }
@@ -101,7 +102,7 @@ public final class KeptByName<T> {
     }
   }
 
-  /// Removes all but the one whose name is empty.
+  /// Removes all entries except the unnamed one.
   void removeNamed() {
     List.copyOf(kept.keySet()).stream().filter(name -> !name.isEmpty()).forEach(this::remove);
   }

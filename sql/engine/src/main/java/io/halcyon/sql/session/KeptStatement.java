@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that is run again and again with other parameters: parsed once, and prepared anew
-/// only when the catalog has changed. Other than one that a client has prepared by name, it may
-/// then have other columns than before. Owned by the session's thread.
+/// A statement that is executed repeatedly with different parameters. It is parsed once, and
+/// prepared again only when the catalog has changed. Unlike a client's named prepared statement, it
+/// may then have different columns. Owned by the session's thread.
 public final class KeptStatement {
   private final Statement statement;
   private final StatementText text;
@@ -31,10 +31,11 @@ public final class KeptStatement {
     this.declared = declared;
   }
 
-  /// Parses a text of one statement that the engine runs, rather than the session; or a `CALL`.
+  /// Parses the text of one statement, which must be a `CALL` or a statement that the engine runs
+  /// rather than the session.
   ///
-  /// @param declared types of the first parameters; `unknown` where they are to be found
-  /// @throws SqlError if it is something else
+  /// @param declared the types of the first parameters; `unknown` for those to infer
+  /// @throws SqlError if the text is anything else
   public static KeptStatement of(String sql, List<SqlType> declared) {
     Script script = Scripts.parse(sql);
     if (script.parts().size() != 1) {
@@ -50,10 +51,11 @@ public final class KeptStatement {
         statement, StatementText.of(sql, script.parts().getFirst()), List.copyOf(declared));
   }
 
-  /// Runs it as a message by itself. When this returns or throws, no implicit transaction is under
-  /// way.
+  /// Runs the statement as a complete message. When this returns or throws, no implicit transaction
+  /// is in progress.
   ///
-  /// @param parameters returns their values, in the carriers of the types it is given
+  /// @param parameters returns the parameter values, in the physical representation of the given
+  ///     types
   public void run(
       SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
     session.statistics().begin(statement, text).run(() -> execute(session, parameters, client));

@@ -50,10 +50,10 @@ public final class NamedStatements {
     this.ofProtocol = new KeptByName<>(memory);
   }
 
-  /// Returns where the protocol is to keep its statements, for `DEALLOCATE` and `DISCARD ALL` to
-  /// find them; once. The unnamed one's name is empty.
+  /// Creates the map for the protocol's prepared statements, where `DEALLOCATE` and `DISCARD ALL`
+  /// find them. Call it once. The unnamed statement has the empty name.
   ///
-  /// @param shown what `pg_prepared_statements` tells of one
+  /// @param shown returns a statement's row in `pg_prepared_statements`
   public <T> KeptByName<T> ofProtocol(Function<T, NamedStatement> shown) {
     KeptByName<T> statements = new KeptByName<>(memory);
     ofProtocol = statements;
@@ -61,23 +61,23 @@ public final class NamedStatements {
     return statements;
   }
 
-  /// Returns where the protocol is to keep its portals; once.
+  /// Creates the map for the protocol's portals. Call it once.
   ///
-  /// @param closer is given those that are left when the session ends
+  /// @param closer receives the portals that remain when the session ends
   public <T> KeptByName<T> portals(Consumer<T> closer) {
     KeptByName<T> made = new KeptByName<>(memory);
     closePortals = () -> made.clear().forEach(closer);
     return made;
   }
 
-  /// Returns all that have a name.
+  /// Returns all statements except the unnamed one.
   List<NamedStatement> list() {
     return Stream.concat(named.values().map(Named::shown), shownOfProtocol.get())
         .filter(statement -> !statement.name().isEmpty())
         .toList();
   }
 
-  /// The session ends.
+  /// Releases all statements and portals when the session ends.
   void close() {
     List.of(named, ofProtocol).forEach(KeptByName::clear);
     closePortals.run();
@@ -113,7 +113,7 @@ public final class NamedStatements {
     return session.engine().prepare(statement, declared, session.context());
   }
 
-  /// Puts a prepared statement in the place of its `EXECUTE`.
+  /// Substitutes a prepared statement for its `EXECUTE`.
   private static Statement substitute(Statement executing, Statement prepared) {
     return switch (executing) {
       case MaintenanceStatement.Explain(var at, var options, var explained) ->
@@ -179,7 +179,7 @@ public final class NamedStatements {
     return statement;
   }
 
-  /// Returns what is to be run for a statement that {@link #executes}.
+  /// Prepares a statement that {@link #executes}, and evaluates its arguments.
   Runs.Filled filled(Statement executing) {
     SessionStatement.Execute execute = execute(executing);
     Named statement = find(execute);
@@ -196,34 +196,35 @@ public final class NamedStatements {
     for (int i = 0; i < parameters.length; i++) {
       Object value =
           argument(execute.arguments().get(i), prepared.parameters().get(i).declaredAs(null));
-      // Where a type was not declared, the statement checks what it stores or casts.
+      // For an undeclared type, the statement itself checks the values that it stores or casts.
       parameters[i] =
           i < statement.declared().size() ? checked(value, statement.declared().get(i)) : value;
     }
     return new Runs.Filled(prepared, parameters, false);
   }
 
-  /// Works out an argument, by asking for it as a query would.
+  /// Evaluates an argument by running it as a query.
   private @Nullable Object argument(Expression expression, SqlType type) {
     String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
     return OwnQuery.run(session, sql).value();
   }
 
-  /// Returns a value as one of a type's domain, if it has one.
+  /// Checks a value against the type's domain, if the type has one, and returns the value.
   private @Nullable Object checked(@Nullable Object value, SqlType type) {
     Domain domain = type.domain();
     if (domain == null) {
       return value;
     }
     SqlType plain = type.declaredAs(null);
-    // The cast alone would cut off what is too long.
+    // The cast alone would truncate a value that is too long.
     Object fitted =
         value == null ? null : Fitted.to(plain, domain.modifier(), value, session.context());
     List<Typed> given = List.of(new Typed(plain, fitted));
     return OwnQuery.run(session, "SELECT $1::" + fullName(type), given).value();
   }
 
-  /// The bare name of a user's type may mean another one along the search path, or none.
+  /// Qualifies a user-defined type, because its bare name may resolve to another type on the search
+  /// path, or to none.
   private String fullName(SqlType type) {
     if (Types.find(type.declaredOid()) != null) {
       return TypeNames.display(type, -1);
@@ -233,11 +234,11 @@ public final class NamedStatements {
             type, List.of(), Objects.requireNonNull(context.services().seen()).snapshot()));
   }
 
-  /// @param name null for all
+  /// @param name null for all statements
   void deallocate(@Nullable String name) {
     if (name == null) {
       named.removeNamed();
-      // The protocol's unnamed statement may be the one that says so.
+      // The protocol's unnamed statement stays, because it may be this DEALLOCATE.
       ofProtocol.removeNamed();
     } else if (named.remove(name) == null && ofProtocol.remove(name) == null) {
       throw unknown(name);

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the statement under way has remarked. It is kept until the statement has ended, since one
-/// that loses is run again and would remark it twice. Owned by the session's thread.
+/// The notices of the current statement. They are buffered until the statement ends, because a
+/// retry would send them twice. Owned by the session's thread.
 final class Notices {
 
-  /// A function may raise one for each of very many rows.
+  /// Bounds the buffer, because a function may raise a notice for each of very many rows.
   private static final long CHARS_MAX = 1 << 20;
 
   private static final int CHARS_OF_EACH = 100;

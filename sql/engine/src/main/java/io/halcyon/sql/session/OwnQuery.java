@@ -10,19 +10,19 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a session asks the engine by itself, in the transaction under way. Stateless.
+/// Runs a query that the session itself issues, in the current transaction. Stateless.
 final class OwnQuery {
   private OwnQuery() {}
 
   /// The first value of the first row; null if there is none.
   record Answer(@Nullable SqlType type, @Nullable Object value) {}
 
-  /// Runs a query to its end.
+  /// Runs a query to completion.
   static Answer run(SqlSession session, String sql) {
     return run(session, sql, List.of());
   }
 
-  /// The same with parameters.
+  /// Runs a query with parameters to completion.
   static Answer run(SqlSession session, String sql, List<Typed> using) {
     Statement statement = Scripts.parse(sql).statements().getFirst();
     Prepared prepared = BlockQueries.prepare(session.engine(), statement, using, session.context());

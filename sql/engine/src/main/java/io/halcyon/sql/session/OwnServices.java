@@ -26,7 +26,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the session itself tells the functions of one statement. Owned by its thread.
+/// The services that the SQL session, as opposed to the engine, provides to the functions of one
+/// statement. Owned by the session's thread.
 final class OwnServices implements DescribingServices {
   private final SqlSession session;
   private final EngineSession engine;
@@ -39,7 +40,7 @@ final class OwnServices implements DescribingServices {
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
   private @Nullable ClusterLocks locks;
 
-  // For whom its functions run.
+  // The security context in which the statement's functions run.
   private Acting calling;
 
   OwnServices(
@@ -82,7 +83,7 @@ final class OwnServices implements DescribingServices {
         () -> FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
     String role = firing == null ? null : firing.role();
     Acting wanted = role == null ? calling : definer(role);
-    // A statement may be read on in the midst of a later one, which has other rights.
+    // A cursor's statement may resume inside a later statement that has other privileges.
     return wanted.equals(settings.parsed().acting())
         ? this.<@Nullable Object>followingRole(body)
         : settings.<@Nullable Object>as(wanted, body);
@@ -133,8 +134,8 @@ final class OwnServices implements DescribingServices {
     return followingRole(() -> change(name, value, local));
   }
 
-  /// Does what may set the role. The functions that the statement calls afterwards go by that, or
-  /// they would have rights that it has given up.
+  /// Runs work that may set the role. The statement's later function calls use the new role;
+  /// otherwise they would keep privileges that the statement has given up.
   private <R extends @Nullable Object> R followingRole(Supplier<R> work) {
     boolean own = calling.equals(settings.parsed().acting());
     R result = work.get();

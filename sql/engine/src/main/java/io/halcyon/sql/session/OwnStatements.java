@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that a session runs itself, rather than its engine, for a protocol that has them
-/// described before they are run. Owned by the session's thread.
+/// Describes and runs utility statements, which the session runs itself instead of the engine, for
+/// a protocol that describes statements before it runs them. Owned by the session's thread.
 public final class OwnStatements {
   private final SqlSession session;
 
@@ -25,7 +25,7 @@ public final class OwnStatements {
     this.session = session;
   }
 
-  /// Returns whether a statement is one of them.
+  /// Returns whether the session runs a statement itself.
   public static boolean isOne(Statement statement) {
     return statement instanceof TransactionStatement
         || statement instanceof SessionStatement
@@ -35,9 +35,9 @@ public final class OwnStatements {
         || statement instanceof RoutineStatement.CallProcedure;
   }
 
-  /// Returns the types of its parameters; only the query of a cursor has any, and a `CALL`.
+  /// Returns a statement's parameter types. Only `DECLARE CURSOR` and `CALL` have parameters.
   ///
-  /// @param declared of the first ones; `unknown` where they are to be found
+  /// @param declared the types of the first parameters; `unknown` for those to infer
   public List<SqlType> parameters(Statement statement, List<SqlType> declared) {
     return switch (statement) {
       case SessionStatement.DeclareCursor declare ->
@@ -54,9 +54,9 @@ public final class OwnStatements {
     }
   }
 
-  /// Returns the columns of its rows; none if it returns no rows.
+  /// Returns a statement's result columns; empty if it returns no rows.
   ///
-  /// @param types as {@link #parameters} has returned them
+  /// @param types as returned by {@link #parameters}
   public List<OutputColumn> columns(Statement statement, List<SqlType> types) {
     return statement instanceof RoutineStatement.CallProcedure call
         ? ProcedureCall.columns(prepared(call, types).procedure())
@@ -70,15 +70,15 @@ public final class OwnStatements {
 
   /// Lets `FETCH` and `MOVE` go forward in the protocol's portals.
   ///
-  /// @param portals returns the rows of one by its name; null if there are none
+  /// @param portals returns a portal's rows by its name; null if there are none
   public void fetchAlsoFrom(Function<String, @Nullable Cursor> portals) {
     session.cursors().fetchAlsoFrom(portals);
   }
 
-  /// Runs one.
+  /// Runs a utility statement.
   ///
-  /// @param types as {@link #parameters} has returned them
-  /// @param last whether nothing more belongs to its message
+  /// @param types as returned by {@link #parameters}
+  /// @param last whether it is the last statement of its message
   public void run(
       Statement statement,
       List<SqlType> types,

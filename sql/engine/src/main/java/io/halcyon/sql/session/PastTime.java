@@ -12,12 +12,12 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// The moment that `AS OF SYSTEM TIME` means: a timestamp, or an interval from now on, such as
-/// `'-10s'`. Stateless.
+/// Evaluates `AS OF SYSTEM TIME`, whose argument is a timestamp or an interval relative to now,
+/// such as `'-10s'`. Stateless.
 final class PastTime {
   private PastTime() {}
 
-  /// Returns it as a packed timestamp.
+  /// Returns the time as a packed HLC timestamp.
   static long timestamp(SqlSession session, Expression time) {
     long micros = micros(session, time);
     long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
@@ -29,7 +29,7 @@ final class PastTime {
     return within == 0 ? HlcTimestamp.packMillis(millis) : HlcTimestamp.packMillis(millis + 1) - 1;
   }
 
-  /// Returns it in microseconds since 2000-01-01 UTC.
+  /// Returns the time in microseconds since 2000-01-01 UTC.
   private static long micros(SqlSession session, Expression time) {
     OwnQuery.Answer given = OwnQuery.run(session, "SELECT (" + Printer.print(time) + ")");
     SqlType type = given.type();
@@ -49,7 +49,7 @@ final class PastTime {
         SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME: \"%s\"".formatted(text), time.at());
   }
 
-  /// Has the transaction read the past, if a statement wants to.
+  /// Sets the transaction's read timestamp if the statement has `AS OF SYSTEM TIME`.
   static void goBack(SqlSession session, Prepared prepared) {
     Expression time = prepared.asOf();
     if (time != null && session.state() == SqlSession.State.IMPLICIT) {

@@ -21,19 +21,19 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One `CALL`, whose procedure and arguments are known (docs/internals/sql-execution.md#functions).
-/// Owned by the session's thread.
+/// One `CALL`, with its procedure resolved and its arguments evaluated
+/// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
 ///
-/// @param arguments the values that the procedure takes
+/// @param arguments the values of the input parameters
 record ProcedureCall(
     RoutineStatement.CallProcedure statement,
     BlockHost host,
     Routine procedure,
     @Nullable Object[] arguments) {
-  /// Works out the arguments, in the transaction under way.
+  /// Evaluates the arguments in the current transaction.
   ///
-  /// @param parameters of the statement
-  /// @param variables null if it knows none
+  /// @param parameters the statement's parameters
+  /// @param variables null if no variables are in scope
   static ProcedureCall of(
       RoutineStatement.CallProcedure statement,
       BlockHost host,
@@ -59,9 +59,9 @@ record ProcedureCall(
         : List.of();
   }
 
-  /// Returns the names of the variables that stand for the parameters which go out.
+  /// Returns the names of the variables that are passed for the output parameters.
   ///
-  /// @throws SqlError 42601 if something else stands for one
+  /// @throws SqlError 42601 if the argument of an output parameter is not a variable
   List<List<String>> targets() {
     List<Expression> given = ((Expression.Call) statement.call()).arguments().values();
     List<FunctionDescriptor.Parameter> parameters = procedure.descriptor().parameters();
@@ -95,7 +95,7 @@ record ProcedureCall(
     return null;
   }
 
-  /// Runs the body, and returns what goes out.
+  /// Runs the body, and returns the output parameters.
   BlockQueries.Result run() {
 
     Object result = FunctionRunner.run(host, procedure, arguments, null);

@@ -16,23 +16,23 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a cursor has read so far, by number from 0: in memory while there is room, then in
-/// a temporary file. Owned by the session's thread.
+/// Buffers the rows that a cursor has read so far, for access by row number from 0. Rows stay in
+/// memory while the budget allows, and then go to a spill file. Owned by the session's thread.
 final class ReadRows {
   private final List<OutputColumn> columns;
   private final List<SqlType> types;
   private final OperatorMemory memory;
-  // By the number of the first row.
+  // The batches, by the number of their first row.
   private final NavigableMap<Long, Supplier<Batch>> batches = new TreeMap<>();
   private @Nullable SpillFile file;
   private long size;
 
-  // Who goes row by row must not read a batch from the file for each.
+  // Caches the last batch, so that a row-by-row reader does not read the file for each row.
   private @Nullable Stretch last;
 
-  /// Rows that follow each other.
+  /// A batch of consecutive rows.
   ///
-  /// @param first the number of the first
+  /// @param first the number of its first row
   record Stretch(long first, Batch rows) {}
 
   ReadRows(List<OutputColumn> columns, OperatorMemory memory) {
@@ -45,7 +45,7 @@ final class ReadRows {
     return size;
   }
 
-  /// @throws io.halcyon.sql.error.SqlError 53100 or 53200 if there is no room
+  /// @throws io.halcyon.sql.error.SqlError 53100 or 53200 if disk space or memory is exhausted
   void add(Batch rows) {
     boolean inMemory = file == null && memory.offer(rows, 0);
     if (!inMemory && !memory.canSpill(types)) {
@@ -74,7 +74,7 @@ final class ReadRows {
     };
   }
 
-  /// Returns rows of which one has a number below {@link #size}.
+  /// Returns the batch that contains a row, whose number must be below {@link #size}.
   Stretch around(long row) {
     Map.Entry<Long, Supplier<Batch>> entry = Objects.requireNonNull(batches.floorEntry(row));
     if (last == null || last.first() != entry.getKey()) {

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs statements to their end: those that are a transaction by themselves again, if they lose to
-/// another before the client has been sent anything. Owned by the session's thread.
+/// Runs statements to completion. Retries an autocommit statement after a serialization failure or
+/// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
 final class Runs {
   private static final int RETRIES = 10;
 
-  /// Shards are prepared side by side, so statements that would take turns in PostgreSQL can meet
-  /// in a cycle here.
+  /// Deadlocks are retried too: shards are prepared in parallel, so statements that would queue in
+  /// PostgreSQL can deadlock here.
   private static final Set<String> LOST =
       Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
@@ -31,14 +31,14 @@ final class Runs {
     this.timeouts = timeouts;
   }
 
-  /// A prepared statement with its parameters' values.
+  /// A prepared statement with its parameter values.
   ///
-  /// @param described whether the client has been told what it returns, and relies on it
+  /// @param described whether the client has received the result's description and relies on it
   record Filled(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
 
   /// Runs a statement.
   ///
-  /// @param repeatable whether it is a transaction by itself
+  /// @param repeatable whether it is an autocommit statement, which may be retried
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
     session.engine().markLocks();
@@ -50,7 +50,8 @@ final class Runs {
           session.engine().standsAlone();
         }
         Filled filled = statement.get();
-        // The arguments of EXECUTE and the time of AS OF are statements of the same transaction.
+        // The arguments of EXECUTE and the time of AS OF are evaluated by statements of the same
+        // transaction.
         if (repeatable && last && filled.prepared().asOf() == null) {
           session.engine().endsWithNext();
         }
@@ -62,9 +63,9 @@ final class Runs {
     }
   }
 
-  /// Runs a `DO` or a `CALL`; again only if it has committed nothing by itself.
+  /// Runs a `DO` or a `CALL`. It is retried only if it has not ended a transaction itself.
   ///
-  /// @param parameters of a `CALL`
+  /// @param parameters the parameters of a `CALL`
   void routine(
       RoutineStatement statement,
       List<Typed> parameters,

@@ -24,14 +24,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements that are about the session itself.
+/// Runs the statements that act on session state, such as `SET`, `PREPARE`, `FETCH` and `LISTEN`.
 final class SessionStatements {
   private final SqlSession session;
   private final @Nullable Client client;
   private boolean within;
   private boolean amongOthers;
 
-  /// @param client null if only the columns of results are wanted, and within a function
+  /// @param client null inside a function, or if only the result columns are needed
   SessionStatements(SqlSession session, @Nullable Client client) {
     this.session = session;
     this.client = client;
@@ -47,14 +47,15 @@ final class SessionStatements {
     }
   }
 
-  /// Runs one that returns no rows as a part of a `DO` or a function, whose transaction counts as a
-  /// block.
+  /// Runs a statement without rows inside a `DO` or a function, whose transaction counts as
+  /// explicit.
   void runWithin(SessionStatement statement) {
     within = true;
     run(statement);
   }
 
-  /// @param alone whether nothing else is in its message; several statements count as a block
+  /// @param alone whether it is the only statement of its message; several statements count as an
+  ///     explicit transaction
   void run(SessionStatement statement, boolean alone) {
     amongOthers = !alone;
     run(statement);
@@ -64,7 +65,7 @@ final class SessionStatements {
     return within || amongOthers || session.state() == SqlSession.State.BLOCK;
   }
 
-  /// Returns the columns of what a statement returns; empty if it returns no rows.
+  /// Returns a statement's result columns; empty if it returns no rows.
   List<OutputColumn> columns(Statement statement) {
     return switch (statement) {
       case SessionStatement.Show show ->
@@ -130,7 +131,8 @@ final class SessionStatements {
     }
   }
 
-  /// Returns what the transaction under way changes: one by itself if there is none.
+  /// Returns the session's notifications, and begins an implicit transaction for them if none is in
+  /// progress.
   private SessionNotifications notifications() {
     session.beginImplicit();
     return session.engine().notifications();
@@ -161,7 +163,8 @@ final class SessionStatements {
   private void set(SessionStatement.Set set) {
     Settings settings = session.settings();
     String name = set.name();
-    // It is undone if the rest of the message fails; a mode holds for that rest.
+    // SET is rolled back if a later statement of the message fails; a transaction mode applies to
+    // those statements.
     session.beginImplicit();
     String value = set.values().isEmpty() ? null : SettingText.of(name, set.values());
     PlpgsqlSettings.requireRight(
@@ -194,7 +197,8 @@ final class SessionStatements {
     done("SET");
   }
 
-  /// Ends `SET ROLE` if the setting is the session's authorization: pools clean up by that.
+  /// Ends `SET ROLE` if the setting is the session authorization, because connection pools clean up
+  /// that way.
   private void endRole(String name, boolean reset, boolean local) {
     if (name.equalsIgnoreCase("session_authorization")) {
       Settings settings = session.settings();
@@ -269,7 +273,7 @@ final class SessionStatements {
       }
       case "SEQUENCES" -> session.engine().names().forgetSequenceValues();
       case "PLANS" -> {
-        // They are not kept for longer than they are right.
+        // Nothing to do: cached plans are dropped when they become invalid.
       }
       case "TEMP" -> {
         if (session.state() != SqlSession.State.IDLE) {

@@ -65,7 +65,7 @@ public final class SessionStatistics {
     new Execution(COMMIT).run(work);
   }
 
-  /// Takes the row count of the statement under way from its command tag, which it returns.
+  /// Takes the current statement's row count from its command tag, and returns the tag.
   public String completed(String tag) {
     if (current != null) {
       boolean counts = !tag.isEmpty() && Character.isDigit(tag.charAt(tag.length() - 1));
@@ -124,8 +124,8 @@ public final class SessionStatistics {
     return nanos;
   }
 
-  /// One execution of a statement, in several steps if its portal is suspended. One that fails is
-  /// not recorded, so the text of a misquoted password is never kept.
+  /// One execution of a statement, in several steps if its portal is suspended. A failed execution
+  /// is not recorded, so the text of a misquoted password is never stored.
   public final class Execution {
     private final @Nullable StatementText text;
     private final String user = session.settings().parsed().acting().user();
@@ -178,7 +178,7 @@ public final class SessionStatistics {
       countDeadlock(error);
     }
 
-    /// Records it once, if it is paused.
+    /// Records the execution once, if it is paused.
     public void finish() {
       if (target == null || text == null || stage != Stage.PAUSED) {
         return;

@@ -32,20 +32,20 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One connection's conversation: statements one after another, in transactions as PostgreSQL has
-/// them.
+/// The SQL session of one connection. Runs statements one after another, with PostgreSQL's
+/// transaction semantics.
 ///
-/// | state | statement | then |
+/// | state | statement | next state |
 /// |---|---|---|
-/// | idle | any but a control of transactions | a transaction around it: *implicit*, until the message ends |
-/// | idle, implicit | `BEGIN` | a *block*, until `COMMIT` or `ROLLBACK` |
+/// | idle | any but transaction control | *implicit* transaction, until the message ends |
+/// | idle, implicit | `BEGIN` | *explicit* transaction, until `COMMIT` or `ROLLBACK` |
 /// | implicit | fails | rolled back: idle |
-/// | block | fails | *failed*: only `ROLLBACK` (to a savepoint) and `COMMIT` are heard |
+/// | explicit | fails | *failed*: only `ROLLBACK` (to a savepoint) and `COMMIT` are accepted |
 ///
-/// A statement that is a transaction by itself and loses to another is run again, as long as
-/// nothing of it has been sent. Owned by the connection's thread, except {@link #cancel}.
+/// An autocommit statement is retried after a serialization failure or deadlock, as long as none of
+/// its results have been sent. Owned by the connection's thread, except {@link #cancel}.
 public final class SqlSession implements AutoCloseable {
-  /// How transactions stand.
+  /// The transaction state of a session.
   public enum State {
     IDLE,
     IMPLICIT,
@@ -119,38 +119,38 @@ public final class SqlSession implements AutoCloseable {
     return settings;
   }
 
-  /// The client has asked for something, which can be cancelled until it is {@link #answered}.
-  /// Without effect if the last request is not: then this is a part of it.
+  /// Starts a client request, which can be cancelled until {@link #answered}. If the previous
+  /// request has not ended, this one counts as part of it.
   public void asked() {
     cancels.asked();
     settings.refresh();
   }
 
-  /// The session waits for its client.
+  /// Ends the current request; the session now waits for its client.
   public void answered() {
     cancels.answered();
   }
 
-  /// Makes the request under way fail, soon, if there is one. A commit that has begun may still
-  /// succeed: 57014 means that nothing was committed. Any thread.
+  /// Makes the current request fail soon, if there is one. A commit that has begun may still
+  /// succeed; 57014 means that nothing was committed. Any thread may call it.
   public void cancel() {
     cancels.cancel();
   }
 
-  /// Has somebody told of a cancel, and again each second until the request is answered.
+  /// Sets a callback that runs on a cancel, and again each second until the request ends.
   ///
   /// @param reminded called by any thread; must not block
   public void whileCancelled(Runnable reminded) {
     cancels.whileCancelled(reminded);
   }
 
-  /// Watches the time of a statement until it is closed, unless it is a part of one that is
-  /// watched.
+  /// Enforces `statement_timeout` until the result is closed. Does nothing inside a statement that
+  /// is already timed.
   public Timeouts.Watch watch() {
     return cancels.watch(parsed().statementTimeoutMillis());
   }
 
-  /// Watches how long the client says nothing in a transaction, until it is closed.
+  /// Enforces `idle_in_transaction_session_timeout` until the result is closed.
   public Timeouts.Watch watchIdle(Runnable late) {
     boolean inTransaction = state == State.BLOCK || state == State.FAILED;
     return timeouts.watch(
@@ -158,20 +158,20 @@ public final class SqlSession implements AutoCloseable {
         late);
   }
 
-  /// Returns an error as the client is to see it: what was cancelled because it took too long says
-  /// so.
+  /// Returns an error as the client should see it: a cancel caused by the statement timeout is
+  /// reported as such.
   public SqlError explained(SqlError error) {
     return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancels.isLate()
         ? new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout")
         : error;
   }
 
-  /// Returns the context of the statement under way.
+  /// Returns the context of the current statement.
   public SessionContext context() {
     return context(null);
   }
 
-  /// Returns that of a statement within a `DO`.
+  /// Returns the context of a statement inside a `DO` or a function.
   SessionContext context(@Nullable Variables variables) {
     ParsedSettings parsed = parsed();
     return new SessionContext(
@@ -187,7 +187,7 @@ public final class SqlSession implements AutoCloseable {
         new OwnServices(this, sessions, notices, variables));
   }
 
-  /// Returns when the last statement came in, in microseconds since 2000-01-01 UTC.
+  /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
   public long statementMicros() {
     return statementMicros;
   }
@@ -197,7 +197,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Runs the statements of a text, as the simple protocol sends it. When this returns or throws,
-  /// no implicit transaction is under way.
+  /// no implicit transaction is in progress.
   public void query(String sql, Client client) {
     statementBegins();
     try {
@@ -228,7 +228,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Ends the transaction around the statements since the last one ended.
+  /// Commits the implicit transaction, if one is in progress.
   public void endImplicit() {
     if (state == State.IMPLICIT) {
       try {
@@ -240,12 +240,13 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Tells the client what the statement that has just succeeded has remarked.
+  /// Sends the client the notices of the statement that has just succeeded.
   public void tellNotices(Client client) {
     notices.tell(client, settings);
   }
 
-  /// A statement has failed.
+  /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
+  /// failed.
   public void failed() {
     notices.forget();
     switch (state) {
@@ -263,7 +264,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Takes the time: that of the statement, and of its transaction if none is under way.
+  /// Records the statement's start time, which is also the transaction's if none is in progress.
   public void statementBegins() {
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
@@ -318,7 +319,7 @@ public final class SqlSession implements AutoCloseable {
     runs.routine(routine, parameters, client, alone && state == State.IDLE, last);
   }
 
-  /// Runs one statement as a message by itself: no implicit transaction is under way afterwards.
+  /// Runs one statement as a complete message. No implicit transaction is in progress afterwards.
   void runWhole(Supplier<Runs.Filled> statement, Client client) {
     statementBegins();
     try (var _ = watch()) {
@@ -338,7 +339,7 @@ public final class SqlSession implements AutoCloseable {
     return new Runs.Filled(prepared, new @Nullable Object[0], false);
   }
 
-  /// Opens the rows of a statement in the transaction under way.
+  /// Opens the rows of a statement in the current transaction.
   Rows open(Runs.Filled statement) {
     Prepared prepared = statement.prepared();
     PastTime.goBack(this, prepared);
@@ -346,7 +347,8 @@ public final class SqlSession implements AutoCloseable {
     return statement.described() ? prepared.asDescribed(rows) : rows;
   }
 
-  /// Undoes a statement that was a transaction by itself and has lost, so that it can run again.
+  /// Rolls back an autocommit statement after a serialization failure or deadlock, so that it can
+  /// be retried.
   void startsAgain() {
     failed();
     engine.runsAgain();
@@ -365,7 +367,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Requires that a prepared statement still means something, and has the columns it was described
+  /// Checks that a prepared statement can still be bound, and has the columns that it was described
   /// with.
   public void revalidate(Prepared prepared) {
     requireSound();
@@ -377,12 +379,12 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Returns how a protocol has the session's own statements described and run.
+  /// Returns the object through which a protocol describes and runs utility statements.
   public OwnStatements own() {
     return new OwnStatements(this);
   }
 
-  /// Answers a question about names or rights, as {@link EngineSession#consult} does.
+  /// Looks up names or privileges, as {@link EngineSession#consult} does.
   <T> T consult(Function<SessionContext, T> question) {
     requireSound();
     try (var _ = watch()) {
@@ -392,7 +394,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Opens the rows of a prepared statement for the extended protocol.
   ///
-  /// @param described whether the client has been told what it returns, and relies on it
+  /// @param described whether the client has received the result's description and relies on it
   public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
     statementBegins();
     requireSound();
@@ -406,8 +408,8 @@ public final class SqlSession implements AutoCloseable {
     return engine.executeEach(prepared, parameters, context());
   }
 
-  /// Runs a prepared statement of the extended protocol as a transaction by itself. When this
-  /// returns or throws, none is under way.
+  /// Runs a prepared statement of the extended protocol as an autocommit statement. When this
+  /// returns or throws, no implicit transaction is in progress.
   public void runAlone(
       Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
     runWhole(() -> new Runs.Filled(prepared, parameters, described), client);
@@ -419,7 +421,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Begins the transaction that follows one which a statement has ended in its midst.
+  /// Begins the next transaction after a `COMMIT` or `ROLLBACK` inside a procedure or `DO`.
   void beginAnother(TransactionMode wanted) {
     transactionMicros = nowMicros.getAsLong();
     begin(wanted, true);
@@ -433,7 +435,8 @@ public final class SqlSession implements AutoCloseable {
     state = implicit ? State.IMPLICIT : State.BLOCK;
   }
 
-  // The engine comes first: it refuses a name that no savepoint has.
+  // Creates a savepoint. Here and in the next two methods the engine is called first, because it
+  // rejects an unknown name.
   void savepoint(String name) {
     settings.requireSavepoint();
     engine.savepoint(name);
@@ -458,7 +461,8 @@ public final class SqlSession implements AutoCloseable {
 
   void commit() {
     boolean committed = false;
-    // Unlike in PostgreSQL, this is where rows are written and others are waited for.
+    // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
+    // timed.
     try (var _ = watch()) {
       engine.commit(this::context);
       committed = true;
@@ -474,7 +478,7 @@ public final class SqlSession implements AutoCloseable {
     state = State.IDLE;
   }
 
-  /// @throws SqlError if a statement of the block under way has failed
+  /// @throws SqlError if a statement of the current explicit transaction has failed
   public void requireSound() {
     if (state == State.FAILED) {
       throw new SqlError(
@@ -491,7 +495,7 @@ public final class SqlSession implements AutoCloseable {
     return settings.mode();
   }
 
-  /// Makes the transaction under way one of another kind.
+  /// Changes the mode of the current transaction.
   void change(TransactionMode wanted) {
     settings.mode(wanted);
   }
@@ -505,25 +509,25 @@ public final class SqlSession implements AutoCloseable {
     engine.begin(wanted, state == State.IMPLICIT);
   }
 
-  /// Makes the implicit transaction, or the failed one, a block.
+  /// Turns the implicit or failed transaction into an active explicit transaction.
   void block() {
     state = State.BLOCK;
   }
 
-  /// Ends the transaction without effect.
+  /// Rolls back the transaction.
   void rollback() {
     engine.rollback();
     over(false);
   }
 
   /// Restores the state in which the session was opened, for the next user of a pooled session.
-  /// Unlike `DISCARD ALL`, it also undefines custom settings. No transaction is under way.
+  /// Unlike `DISCARD ALL`, it also undefines custom settings. No transaction may be in progress.
   public void reset() {
     discardObjects();
     settings.restoreInitial();
   }
 
-  /// Drops all session state except the settings. No transaction is under way.
+  /// Drops all session state except the settings. No transaction may be in progress.
   void discardObjects() {
     named.deallocate(null);
     cursors.close(null);
@@ -537,7 +541,7 @@ public final class SqlSession implements AutoCloseable {
     return engine;
   }
 
-  /// Returns whether it has declared a cursor that may be reading pages.
+  /// Returns whether the session has declared a cursor that may be reading pages.
   public boolean hasCursors() {
     return state != State.IDLE && !cursors.isEmpty();
   }

@@ -1,8 +1,8 @@
 package io.halcyon.sql.session;
 
-/// What a session needs of time. Thread-safe.
+/// A session's timers: timeouts, and the backoff between retries. Thread-safe.
 public interface Timeouts {
-  /// For a session whose time nobody watches.
+  /// An instance without timeouts or backoff.
   Timeouts NEVER =
       new Timeouts() {
         @Override
@@ -14,17 +14,17 @@ public interface Timeouts {
         public void pause(int attempt) {}
       };
 
-  /// Calls something unless it is closed in time.
+  /// Runs a callback unless the result is closed in time.
   ///
-  /// @param millis 0 for never
+  /// @param millis 0 for no timeout
   Watch watch(long millis, Runnable late);
 
-  /// Waits before a statement is run again: longer each time, and never the same.
+  /// Waits before a retry, with growing backoff and jitter.
   ///
   /// @param attempt counted from 0
   void pause(int attempt);
 
-  /// What is to end in time.
+  /// A running timer; closing it cancels the callback.
   interface Watch extends AutoCloseable {
     @Override
     void close();

@@ -12,7 +12,7 @@ import io.halcyon.sql.settings.Modes;
 import io.halcyon.sql.storage.TransactionMode;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements that begin, steer and end transactions.
+/// Runs the transaction control statements.
 final class TransactionStatements {
   private final SqlSession session;
   private final Client client;
@@ -65,7 +65,7 @@ final class TransactionStatements {
         goBack(begin.asOf());
       }
       case IMPLICIT -> {
-        // What was done in this message before is part of the block.
+        // The earlier statements of this message become part of the explicit transaction.
         session.block();
         session.change(Modes.with(session.mode(), begin.modes()));
         goBack(begin.asOf());
@@ -140,7 +140,7 @@ final class TransactionStatements {
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "SET TRANSACTION can only be used in transaction blocks");
     }
-    // Outside a block it holds for the rest of the message.
+    // Outside an explicit transaction, the mode applies to the rest of the message.
     session.beginImplicit();
   }
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What one of the {@link OwnStatements} has returned beyond its portal's limit of rows. As in
-/// PostgreSQL it runs once and to its end, so that a `FETCH` moves its cursor all the way. Owned by
-/// the session's thread.
+/// Buffers the rows that one of the {@link OwnStatements} returns beyond its portal's row limit. As
+/// in PostgreSQL, the statement runs once and to completion, so a `FETCH` moves its cursor all the
+/// way. Owned by the session's thread.
 public final class UnsentRows implements AutoCloseable {
   private final SqlSession session;
   private @Nullable List<OutputColumn> columns;
@@ -23,14 +23,14 @@ public final class UnsentRows implements AutoCloseable {
     this.session = session;
   }
 
-  /// The statement returns rows, which may all be within the limit.
+  /// Records that the statement returns rows, which may all be within the limit.
   public void columns(List<OutputColumn> announced) {
     columns = announced;
   }
 
-  /// Keeps the rows of a batch from an index on.
+  /// Buffers the rows of a batch, starting at an index.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53100 or 53200 if there is no room
+  /// @throws io.halcyon.sql.error.SqlError 53100 or 53200 if disk space or memory is exhausted
   public void add(Batch batch, int from) {
     if (rows == null) {
       memory = session.engine().memory();
@@ -39,17 +39,19 @@ public final class UnsentRows implements AutoCloseable {
     rows.add(Cursor.part(batch, from, batch.size()));
   }
 
-  /// The statement has succeeded.
+  /// Records that the statement has succeeded.
   public void done(String commandTag) {
     tag = commandTag;
   }
 
-  /// Returns whether more may be asked for: the statement returns rows, and has not failed.
+  /// Returns whether the portal can be executed again: the statement returns rows, and has not
+  /// failed.
   public boolean isResumable() {
     return columns != null && tag != null;
   }
 
-  /// Sends the next rows, and a tag that counts just these if they are fewer than wanted.
+  /// Sends the next rows. If there are fewer than `most`, also sends a command tag that counts only
+  /// those rows.
   ///
   /// @return whether the tag was sent
   public boolean send(long most, Client client) {

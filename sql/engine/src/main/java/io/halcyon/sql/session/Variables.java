@@ -30,35 +30,35 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The variables of a `DO` or a function that can be seen at the moment, and the memory for their
-/// values. Owned by the session's thread.
+/// The variables of a `DO` or a function that are currently in scope, with memory accounting for
+/// their values. Owned by the session's thread.
 final class Variables {
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
 
   private final MemoryBudget memory;
   private boolean yieldToColumns;
   private boolean hideColumns;
-  // Null unless it is being noted which variables go into a statement.
+  // Collects the variables that a statement references, during {@link #usedBy}; otherwise null.
   private @Nullable Map<String, Variable> used;
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
   private long boundBytes;
   private @Nullable SqlType ofCall;
 
-  /// Those of one block or loop.
+  /// The scope of one block or loop.
   private record Level(
       @Nullable String label, Map<String, Variable> variables, Set<String> aliases) {}
 
-  /// What has a name.
+  /// A scalar or row variable.
   sealed interface Variable {}
 
-  /// A variable of one value, or a field.
+  /// A scalar variable, or a field of a row variable.
   static final class Single implements Variable {
     final OutputColumn column;
     boolean constant;
     boolean notNull;
 
-    /// What the cursor that it names is opened with, if it was declared so.
+    /// The declaration of a bound cursor variable; null for other variables.
     Step.@Nullable BoundCursor bound;
 
     private @Nullable Object value;
@@ -74,18 +74,19 @@ final class Variables {
     }
   }
 
-  /// A variable of fields.
+  /// A row or record variable.
   static final class Composite implements Variable {
-    /// Whether its fields stay the same, whatever is put into it.
+    /// Whether its fields are fixed by the declaration, whatever is assigned to it.
     final boolean fixed;
 
-    /// What it is declared as, or else what was put into it was; but for the fields.
+    /// The declared type, or else the type of the last assigned value. The fields of this type are
+    /// ignored.
     SqlType named = Types.RECORD;
 
-    // Null as long as it has not had any.
+    // Null for a record that has not been assigned yet.
     private @Nullable List<Single> fields;
 
-    // Whether it is NULL itself, as OLD is for an INSERT; its fields are so, too, then.
+    // Whether the row itself is NULL, as OLD is for an INSERT. Its fields are then NULL too.
     private boolean absent;
 
     Composite(@Nullable List<OutputColumn> columns) {
@@ -95,7 +96,7 @@ final class Variables {
       }
     }
 
-    /// Returns one of a type of rows.
+    /// Returns a variable of a row type.
     static Composite of(SqlType type) {
       if (!type.isComposite()) {
         return new Composite(null);
@@ -111,7 +112,8 @@ final class Variables {
       fields.forEach(field -> field.owner = this);
     }
 
-    /// Returns a type by which its fields can be named wherever its value goes: `USING`, say.
+    /// Returns a type that includes the field names, so that they stay accessible where the value
+    /// is passed, as in `USING`.
     SqlType type() {
       return named.withFields(
           Objects.requireNonNull(fields).stream()
@@ -119,7 +121,7 @@ final class Variables {
               .toList());
     }
 
-    /// Returns whether its fields are just some columns.
+    /// Returns whether its fields are fixed and are exactly the given columns.
     boolean has(List<OutputColumn> columns) {
       return fixed
           && Objects.requireNonNull(fields).stream()
@@ -134,7 +136,8 @@ final class Variables {
     }
   }
 
-  /// @param yieldToColumns whether a name that is a column's means that, as in a function in SQL
+  /// @param yieldToColumns whether a column takes priority over a variable of the same name, as in
+  ///     a SQL function
   Variables(MemoryBudget memory, boolean yieldToColumns) {
     this.yieldToColumns = yieldToColumns;
     this.memory = memory;
@@ -152,7 +155,7 @@ final class Variables {
     return ofCall == null ? declared : declared.collated(ofCall.collation());
   }
 
-  /// Decides what a name that is also a column's means from now on.
+  /// Sets how a name that matches both a variable and a column is resolved from now on.
   ///
   /// @param conflict a value of `plpgsql.variable_conflict`
   void resolveConflictsBy(String conflict) {
@@ -164,7 +167,7 @@ final class Variables {
     return hideColumns;
   }
 
-  /// Returns the variables that binding a statement looks up, by their names as it writes them.
+  /// Returns the variables that binding a statement looks up, by the names that the statement uses.
   Map<String, Variable> usedBy(Runnable binding) {
     Map<String, Variable> noted = new LinkedHashMap<>();
     used = noted;
@@ -177,7 +180,7 @@ final class Variables {
   }
 
   /// Returns the position of a variable, or of the row that it is a field of, among the
-  /// declarations that can be seen.
+  /// declarations in scope.
   int position(Variable variable) {
     Variable declared =
         variable instanceof Single field && field.owner != null ? field.owner : variable;
@@ -187,7 +190,7 @@ final class Variables {
         .indexOf(declared);
   }
 
-  /// Does something during which more variables are declared.
+  /// Runs `body` in a new scope.
   <T extends @Nullable Object> T within(@Nullable String label, Supplier<T> body) {
     levels.push(new Level(label, new LinkedHashMap<>(), new HashSet<>()));
     try {
@@ -199,7 +202,7 @@ final class Variables {
     }
   }
 
-  /// Does something with those variables only that could be seen where one was declared.
+  /// Runs `body` with only the scopes that were visible where a variable was declared.
   <T> T besides(Single variable, Supplier<T> body) {
     Deque<Level> later = new ArrayDeque<>();
     while (!variable.equals(levels.element().variables().get(variable.column.name()))) {
@@ -212,9 +215,9 @@ final class Variables {
     }
   }
 
-  /// Gives a variable another name.
+  /// Declares an alias for a variable.
   ///
-  /// @throws SqlError 42704 if there is none
+  /// @throws SqlError 42704 if there is no such variable
   void alias(String name, List<String> other) {
     Variable found = find(other, false);
     if (found == null) {
@@ -226,7 +229,7 @@ final class Variables {
     levels.element().aliases().add(name);
   }
 
-  /// Declares a transition table; nothing if it has no name.
+  /// Declares a transition table; does nothing if it has no name.
   void declareTable(@Nullable String name, List<OutputColumn> columns, List<Batch> rows) {
     if (name != null) {
       tables = new HashMap<>(tables);
@@ -238,7 +241,7 @@ final class Variables {
     return tables.get(name);
   }
 
-  /// Returns what a statement knows that was put together as a text: the tables.
+  /// Returns the scope of dynamic SQL, which sees only the transition tables.
   Variables onlyTables() {
     Variables known = new Variables(memory, yieldToColumns);
     known.tables = tables;
@@ -249,7 +252,7 @@ final class Variables {
     levels.element().variables().put(name, variable);
   }
 
-  /// Declares a variable with a value that is of its type.
+  /// Declares a variable with a value that already has its type.
   Single declare(String name, SqlType type, @Nullable Object value) {
     Single single = new Single(new OutputColumn(name, type, -1));
     declare(name, single);
@@ -257,8 +260,8 @@ final class Variables {
     return single;
   }
 
-  /// @param value of its type
-  /// @throws SqlError 53200 if there is no room for it
+  /// @param value a value of the variable's type
+  /// @throws SqlError 53200 if there is not enough memory
   void set(Single variable, @Nullable Object value) {
     long bytes = Footprint.ofOne(value);
     long more = bytes - variable.bytes;
@@ -274,7 +277,8 @@ final class Variables {
     }
   }
 
-  /// Declares a row with values that are of its columns' types; null for NULL.
+  /// Declares a row variable with values that already have their columns' types; null for a NULL
+  /// row.
   Composite declare(String name, List<OutputColumn> columns, @Nullable Object @Nullable [] values) {
     Composite row = new Composite(columns);
     declare(name, row);
@@ -285,7 +289,7 @@ final class Variables {
     return row;
   }
 
-  /// Returns what a variable holds.
+  /// Returns a variable's value.
   static @Nullable Object valueOf(Variable variable) {
     return switch (variable) {
       case Single single -> single.value;
@@ -302,14 +306,15 @@ final class Variables {
     row.absent = true;
   }
 
-  /// Returns the variable that an expression is nothing but the name of; null if it is more.
+  /// Returns the variable if the expression is just its name; otherwise null.
   @Nullable Variable named(String expression) {
     return PLAIN_NAME.matcher(expression).matches()
         ? find(List.of(expression.toLowerCase(Locale.ROOT)), false)
         : null;
   }
 
-  /// Returns the fields that are to take a row of some columns.
+  /// Returns the fields that receive a row with the given columns, reshaping a record variable to
+  /// fit.
   List<Single> fieldsFor(Composite variable, SqlType type, List<OutputColumn> columns) {
     if (!variable.fixed) {
       clear(variable);
@@ -327,9 +332,9 @@ final class Variables {
     }
   }
 
-  /// Returns what a name means that is assigned to.
+  /// Resolves the target of an assignment.
   ///
-  /// @throws SqlError 42601 if it means nothing
+  /// @throws SqlError 42601 if the name is not a variable
   Variable target(List<String> name) {
     Variable found = find(name, true);
     if (found == null) {
@@ -364,7 +369,7 @@ final class Variables {
     };
   }
 
-  /// Returns the sum of the sizes of all values that have gone into statements so far.
+  /// Returns the total size of all values bound into statements so far.
   long boundBytes() {
     return boundBytes;
   }
@@ -375,7 +380,7 @@ final class Variables {
         at, variable.column.type(), variable.column.modifier(), variable.value);
   }
 
-  /// Finds `variable`, `variable.field`, or one of these behind a label.
+  /// Finds `variable` or `variable.field`, optionally qualified by a label.
   private @Nullable Variable find(List<String> name, boolean required) {
     for (Level level : levels) {
       Variable found = find(level, name, required);

@@ -7,8 +7,8 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a statement returns, kept from the client as long as it is little: until then the statement
-/// can run again unnoticed. Owned by the session's thread.
+/// Buffers a statement's result while it is small, so that the statement can be retried without the
+/// client noticing. Owned by the session's thread.
 final class WithheldRows {
   private static final long BYTES_MAX = 64 << 10;
 
@@ -19,7 +19,7 @@ final class WithheldRows {
   private long bytes;
   private boolean sending;
 
-  /// @param withholds whether anything is to be kept at all
+  /// @param withholds whether to buffer at all
   WithheldRows(Client client, boolean withholds) {
     this.client = client;
     this.sending = !withholds;
@@ -45,7 +45,7 @@ final class WithheldRows {
     }
   }
 
-  /// Sends what is kept, and the rest as it comes.
+  /// Sends the buffered rows, and stops buffering.
   void send() {
     if (sending) {
       return;
@@ -58,7 +58,7 @@ final class WithheldRows {
     batches.clear();
   }
 
-  /// Returns whether nothing is kept any more, so that the client may have seen something.
+  /// Returns whether buffering has stopped, so that the client may have received rows.
   boolean isSending() {
     return sending;
   }

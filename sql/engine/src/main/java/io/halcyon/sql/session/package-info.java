@@ -1,4 +1,4 @@
-/// A client's session: transaction blocks, prepared statements, cursors, `COPY` and the PL/pgSQL
+/// A client's session: transaction control, prepared statements, cursors, `COPY` and the PL/pgSQL
 /// interpreter. It runs statements through package `statement`. Start with `SqlSession`.
 @NullMarked
 package io.halcyon.sql.session;

@@ -13,21 +13,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements of one connection: what they mean is decided here, when they are said by the
-/// session above, which also handles transaction control, settings, cursors and prepared statements
-/// by name.
+/// The engine's side of one connection, which binds and executes statements. Its caller, the SQL
+/// session, handles transaction control, settings, cursors and named prepared statements.
 ///
-/// Every call blocks until it is done and throws {@link SqlError} if it fails. After a failure
+/// Every call blocks until it is done, and throws {@link SqlError} if it fails. After a failure
 /// inside a transaction, only {@link #rollback} and {@link #rollbackTo} are allowed. Owned by the
 /// connection's (virtual) thread; only {@link #cancel} may be called by any thread.
 public interface EngineSession extends AutoCloseable {
-  /// Decides what a query, a change of data or of the schema, or an `EXPLAIN` means.
+  /// Prepares a query, a DML or DDL statement, or an `EXPLAIN`.
   ///
-  /// @param declared types of the first parameters; `unknown` where they are to be found
+  /// @param declared the types of the first parameters; `unknown` for those to infer
   Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context);
 
-  /// Returns the types of the parameters of a statement that is not run yet, whether or not the
-  /// user may run it.
+  /// Returns the parameter types of a statement, without running it or checking privileges.
   default List<SqlType> parametersOf(
       Statement statement, List<SqlType> declared, SessionContext context) {
     return prepare(statement, declared, context).parameters();
@@ -35,84 +33,86 @@ public interface EngineSession extends AutoCloseable {
 
   /// Binds a prepared statement again if the catalog has changed, without running it.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it means nothing any more
+  /// @throws io.halcyon.sql.error.SqlError if it can no longer be bound
   void revalidate(Prepared prepared, SessionContext context);
 
-  /// Answers a question about names or rights, by the catalog that {@link #prepare} would go by.
+  /// Looks up names or privileges in the catalog that {@link #prepare} would use.
   <T> T consult(SessionContext context, Function<SessionContext, T> question);
 
-  /// Runs a prepared statement; a transaction is under way. What was prepared for an older version
-  /// of the catalog is prepared anew.
+  /// Runs a prepared statement in the current transaction. Rebinds a statement that was prepared
+  /// for an older catalog version.
   ///
-  /// @param parameters values in the carriers of their types
+  /// @param parameters the values, in the physical representation of their types
   Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context);
 
-  /// Runs a statement several times more in the transaction in which it has just been run, and asks
-  /// the shards once for all (docs/internals/sql-execution.md#batches).
+  /// Runs a statement several more times in the transaction in which it has just run, with one
+  /// round of shard requests for all executions (docs/internals/sql-execution.md#batches).
   ///
-  /// @param parameters of each run
-  /// @return the outcome of each; empty if nothing was written, and they are to be run one by one:
-  ///   then the one that fails tells why
+  /// @param parameters the parameter values of each execution
+  /// @return the result of each execution; empty if nothing was written, in which case the caller
+  ///     runs them one by one and the failing one reports its error
   List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context);
 
-  /// Returns whether a prepared statement means in the transaction under way what it did when it
-  /// was prepared.
+  /// Returns whether a prepared statement's original binding is still valid in the current
+  /// transaction.
   boolean isCurrent(Prepared prepared, SessionContext context);
 
-  /// Opens a table for rows that come from outside (`COPY FROM`); a transaction is under way.
+  /// Opens a table for `COPY FROM` in the current transaction.
   ///
   /// @param table its name, of one to three parts
   /// @param columns their names; empty for all that are not generated
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
 
-  /// Does work of several statements during which the client says nothing: a `DO`, say.
+  /// Runs several statements as one unit without client interaction, such as a `DO`.
   <T> T asOne(Supplier<T> work);
 
-  /// Begins a transaction, or gives the one under way another mode.
+  /// Begins a transaction, or changes the mode of the current one.
   ///
-  /// @param implicit around a single statement or the statements of one message
+  /// @param implicit whether it covers only one statement or the statements of one message
   void begin(TransactionMode mode, boolean implicit);
 
-  /// Returns whether the transaction under way is bound to its snapshot by now.
+  /// Returns whether the current transaction's snapshot is already fixed.
   boolean hasRead();
 
-  /// The transaction under way will have one statement, and commit if that succeeds.
+  /// Declares that the current transaction is an autocommit statement: it has one statement, and
+  /// commits if that succeeds.
   void standsAlone();
 
-  /// Says that the transaction ends with the next statement that is executed. It changes no result.
+  /// Hints that the transaction ends after the next executed statement. It changes no result.
   default void endsWithNext() {}
 
-  /// The next transaction does again what has lost to another.
+  /// Declares that the next transaction is a retry after a serialization failure or deadlock.
   void runsAgain();
 
-  /// Takes note of the session's advisory locks, which no rollback changes.
+  /// Records the state of the session-level advisory locks, which a rollback does not change.
   void markLocks();
 
-  /// Releases those taken since; does nothing and returns false if one of then has been released.
+  /// Releases the advisory locks acquired since {@link #markLocks}. Does nothing and returns false
+  /// if an earlier lock has been released since.
   boolean revertLocks();
 
-  /// Reads what is left of the rows of {@link #execute}, so that they outlast the transaction
+  /// Materializes the remaining rows of {@link #execute}, so that they outlast the transaction
   /// however it ends.
   void detach(Rows rows);
 
-  /// Commits. Whatever it throws, the transaction is over.
+  /// Commits. The transaction has ended even if this throws.
   ///
-  /// @param context is asked for if constraints have waited
+  /// @param context called if deferred constraints must be checked
   void commit(Supplier<SessionContext> context);
 
-  /// Ends the transaction without effect.
+  /// Rolls back the transaction.
   void rollback();
 
-  /// Returns memory for what a statement keeps that the session runs itself, until it is closed; it
-  /// also tells whether that is cancelled.
+  /// Opens a memory budget for a statement that the session runs itself. The budget also reports
+  /// cancellation, and the caller closes it.
   MemoryBudget memory();
 
-  /// Drops all temporary tables; no transaction is under way.
+  /// Drops all temporary tables. No transaction may be in progress.
   void dropTemporary();
 
-  /// Says whether constraints are checked after each statement or at the commit; those that are not
-  /// to wait any more are checked now. A transaction is under way.
+  /// Sets whether constraints are checked after each statement or at the commit. Constraints that
+  /// become immediate are checked now. A transaction must be in progress.
   ///
   /// @param names of one to three parts; empty for all
   void setConstraints(List<List<String>> names, boolean deferred, SessionContext context);
@@ -121,24 +121,24 @@ public interface EngineSession extends AutoCloseable {
 
   void rollbackTo(String name);
 
-  /// A statement of an explicit transaction has failed: releases the locks that it has taken since
-  /// its last savepoint, without waiting for the client to roll back.
+  /// Handles a failed statement of an explicit transaction: releases the locks acquired since the
+  /// last savepoint, without waiting for the client to roll back.
   default void abort() {}
 
   void release(String name);
 
-  /// Returns what the session notifies and listens to, which its commits put into effect.
+  /// Returns the session's `NOTIFY` and `LISTEN` state, which its commits put into effect.
   SessionNotifications notifications();
 
-  /// Returns what knows the names of objects as the last statement saw them, for values like those
-  /// of type `regclass`.
+  /// Returns services that resolve object names as the last statement saw them, for values of types
+  /// such as `regclass`.
   SessionServices names();
 
-  /// Makes the statement under way fail with 57014, soon, and all until {@link #resume}. Any
-  /// thread.
+  /// Makes the current statement fail soon with 57014, and all later ones until {@link #resume}.
+  /// Any thread may call it.
   void cancel();
 
-  /// Another request begins, which nobody has cancelled.
+  /// Clears the cancellation at the start of a new request.
   void resume();
 
   @Override

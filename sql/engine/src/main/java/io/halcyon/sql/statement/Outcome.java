@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement has come to that is done: its tag, and perhaps rows.
+/// The result of a completed statement: its command tag, and possibly rows.
 public final class Outcome implements Rows {
   private final String tag;
   private final List<OutputColumn> columns;
@@ -59,7 +59,7 @@ public final class Outcome implements Rows {
     batches.close();
   }
 
-  /// Returns that of a query whose rows are all there.
+  /// Returns the outcome of a query whose rows are all materialized.
   public static Rows selected(List<OutputColumn> columns, List<Batch> rows) {
     return of("SELECT " + rows.stream().mapToLong(Batch::size).sum(), columns, rows);
   }

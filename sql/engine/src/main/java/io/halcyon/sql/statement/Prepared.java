@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A statement whose meaning is decided, for any number of runs.
+/// A bound statement that can be executed any number of times.
 public interface Prepared {
   /// The message of {@link #asDescribed}.
   String RESULT_CHANGED = "cached plan must not change result type";
@@ -22,27 +22,27 @@ public interface Prepared {
   /// Returns the columns of its rows; empty if it returns none (see {@link #returnsRows}).
   List<OutputColumn> columns();
 
-  /// Returns the moment of the past that it reads (`AS OF SYSTEM TIME`); null for now.
+  /// Returns the expression of `AS OF SYSTEM TIME`; null if the statement reads current data.
   @Nullable Expression asOf();
 
   /// Returns whether it returns rows, perhaps without columns.
   boolean returnsRows();
 
-  /// Returns whether it is a query that changes nothing. Any other statement is done when its first
-  /// row is asked for.
+  /// Returns whether it is a read-only query. Any other statement runs to completion before it
+  /// returns its first row.
   boolean onlyReads();
 
-  /// Returns whether {@link EngineSession#executeEach} may do better than one run after the other.
+  /// Returns whether {@link EngineSession#executeEach} may be faster than separate executions.
   boolean runsInSeries();
 
-  /// Returns whether it no longer means what it was prepared as: the last attempt to bind it to a
-  /// newer catalog has failed, or has given it other columns.
+  /// Returns whether the last attempt to bind it to a newer catalog has failed, or has changed its
+  /// columns.
   boolean isStale();
 
-  /// Returns the rows of a run if they have the names and types of {@link #columns}, which a client
-  /// has been told and will decode them by; the tables may have changed since.
+  /// Returns an execution's rows if they have the names and types of {@link #columns}. The client
+  /// decodes the rows by that description, but the tables may have changed since.
   ///
-  /// @throws SqlError if not; the rows are closed then
+  /// @throws SqlError if they differ; the rows are then closed
   default Rows asDescribed(Rows rows) {
     if (alike(rows.columns(), columns())) {
       return rows;
@@ -55,7 +55,8 @@ public interface Prepared {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
   }
 
-  /// Returns whether a client that was told of some columns reads rows of the others right.
+  /// Returns whether a client that has the description `told` decodes rows with the columns `now`
+  /// correctly.
   static boolean alike(List<OutputColumn> now, List<OutputColumn> told) {
     return now.equals(told)
         || (types(now).equals(types(told))
@@ -66,12 +67,12 @@ public interface Prepared {
     return Lists.map(columns, OutputColumn::type);
   }
 
-  /// Returns the procedure that a `CALL` has meant last. Its one row is a number, and then the
-  /// values that the procedure takes.
+  /// Returns the procedure that a `CALL` was last bound to. The statement's single row is a number
+  /// followed by the procedure's input arguments.
   Routine procedure();
 
-  /// Says who accounts for the memory of its cached plans.
+  /// Sets the callback that accounts for the memory of the statement's cached plans.
   ///
-  /// @param account is given their bytes, and returns whether they may be kept
+  /// @param account receives their size in bytes, and returns whether they may be cached
   void chargePlansTo(LongPredicate account);
 }

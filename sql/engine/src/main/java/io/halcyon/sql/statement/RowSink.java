@@ -5,17 +5,17 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Takes rows for a table, in bounded memory.
+/// Accepts rows to insert into a table, in bounded memory.
 public interface RowSink {
-  /// Returns the columns to give, in order.
+  /// Returns the columns that the caller must supply, in order.
   List<OutputColumn> columns();
 
-  /// Takes rows.
+  /// Adds rows.
   ///
-  /// @param places tells where a row, by its index, has come from: the context of an error about
-  ///   it, which a later call may throw
+  /// @param places maps a row's index to its input location, which is the context of an error about
+  ///     that row; a later call may throw that error
   void add(Batch rows, IntFunction<String> places);
 
-  /// All rows have been given. Returns how many there were.
+  /// Ends the input, and returns the number of rows inserted.
   long finish();
 }

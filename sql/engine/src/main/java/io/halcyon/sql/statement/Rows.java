@@ -6,22 +6,24 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement returns, a batch at a time. Statements that change something have done so when
-/// this is handed out. Owned by the connection's thread.
+/// The result of a statement, read a batch at a time. A statement that writes has already done so
+/// when its result is returned. Owned by the connection's thread.
 public interface Rows extends AutoCloseable {
   List<OutputColumn> columns();
 
   /// Returns more rows, at least one; null when there are no more.
   @Nullable Batch next();
 
-  /// As {@link #next}, for a cursor: more rows may come than it wants, but no more are locked.
+  /// Like {@link #next}, for a cursor. It may return more than `wanted` rows, but locks no more
+  /// than that.
   default @Nullable Batch next(long wanted) {
     return next();
   }
 
-  /// Reads all that the rows need of tables, but leaves them to be locked when they are fetched.
+  /// Completes the table reads of a locking query, but leaves the rows to be locked when they are
+  /// fetched.
   ///
-  /// @return false if they are not such rows; nothing has happened then
+  /// @return false, without effect, if this is not a locking query
   default boolean detachFromTables() {
     return false;
   }
@@ -32,25 +34,27 @@ public interface Rows extends AutoCloseable {
     return null;
   }
 
-  /// Returns the command tag, such as `INSERT 0 1`; complete when the last batch was taken.
+  /// Returns the command tag, such as `INSERT 0 1`. It is final once the last batch has been read.
   ///
-  /// @param returned how many rows were handed to the client, for `SELECT`
+  /// @param returned the number of rows sent to the client, for `SELECT`
   String tag(long returned);
 
-  /// Makes them the rows of this moment, however late the first is asked for.
+  /// Fixes the snapshot now, however late the first row is read.
   default void takeSnapshot() {}
 
-  /// Lets the rows outlast the commit of their transaction; they must be closed then.
+  /// Lets the rows outlast the commit of their transaction (`WITH HOLD`). The caller must then
+  /// close them.
   default void hold() {
     throw new IllegalStateException("these are not the rows of a whole statement");
   }
 
-  /// Returns room for rows that are kept to be read again, until these are closed.
+  /// Returns memory for buffering rows to read again, which is released when this result is closed.
   default OperatorMemory room() {
     throw new IllegalStateException("these are not the rows of a whole statement");
   }
 
-  /// Returns whether the rows have not ended with their transaction or savepoint, nor been closed.
+  /// Returns whether the rows are still open: neither closed nor ended with their transaction or
+  /// savepoint.
   default boolean isOpen() {
     return true;
   }

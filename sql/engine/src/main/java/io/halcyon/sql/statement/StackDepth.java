@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lets users' functions, procedures and triggers call each other deeply, and bounds how deep.
+/// Lets user-defined functions, procedures and triggers nest deeply, and bounds the depth.
 ///
 /// The stack must never overflow within a transaction, which shares queues with other threads, and
 /// the stack size of a virtual thread cannot be chosen. So a call that finds the stack too full
@@ -43,7 +43,7 @@ public final class StackDepth {
     return local;
   }
 
-  /// Returns the thread on whose behalf the current one runs; mostly itself.
+  /// Returns the thread on whose behalf the current one runs; usually the current thread itself.
   public static Thread sessionThread() {
     return Objects.requireNonNullElse(FIRST_THREAD.get(), Thread.currentThread());
   }
@@ -86,7 +86,8 @@ public final class StackDepth {
     }
   }
 
-  /// A call on another thread. Session-local values and the interrupt status go there and back.
+  /// A call on another thread. Session-local values and the interrupt status are copied in both
+  /// directions.
   private static final class Continuation<R extends @Nullable Object> {
     private final FutureTask<R> task;
     private List<Runnable> locals = savedLocals();

@@ -4,25 +4,25 @@ import io.halcyon.sql.catalog.PlacementOptions;
 import java.util.List;
 
 /// The cluster's placement groups. Thread-safe. Calls block, and throw `HalcyonException` if the
-/// cluster does not answer in time.
+/// cluster does not respond in time.
 public interface ClusterPlacement {
-  /// The rule of one group.
+  /// The placement rule of one group.
   ///
-  /// @param problem empty if it is met
+  /// @param problem why the rule is not satisfied; empty if it is
   record Rule(int group, String name, PlacementOptions options, String problem) {}
 
-  /// Returns the rules as this process last heard of them. Never blocks.
+  /// Returns this process's cached copy of the rules. Never blocks.
   List<Rule> rules();
 
   /// @throws io.halcyon.sql.error.SqlError 22023 if the cluster's nodes cannot meet a rule
   void check(PlacementOptions options);
 
-  /// Creates a group or changes its rule, and returns its number when its shards serve.
+  /// Creates a group or changes its rule, and returns its number once its shards serve requests.
   ///
-  /// @param group 0 for a new one
+  /// @param group 0 for a new group
   /// @throws io.halcyon.sql.error.SqlError as {@link #check}
   int define(String name, int group, PlacementOptions options);
 
-  /// Deletes a group's shards with their data, once that can no longer be read. Idempotent.
+  /// Deletes a group's shards and their data, once the data can no longer be read. Idempotent.
   void drop(int group);
 }

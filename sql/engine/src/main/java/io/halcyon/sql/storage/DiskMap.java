@@ -4,20 +4,20 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A sorted map in temporary files, for what a statement must remember of many rows. Its files go
-/// with the transaction at the latest. Keys are ordered as unsigned bytes. Owned by one thread.
+/// A sorted map in temporary files, for a statement's per-row state. Its files are deleted when the
+/// transaction ends, at the latest. Keys are ordered as unsigned bytes. Owned by one thread.
 public interface DiskMap extends AutoCloseable {
   /// Adds or replaces at least one entry.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53100 if there is no room
+  /// @throws io.halcyon.sql.error.SqlError 53100 if disk space is exhausted
   void putAll(SortedMap<byte[], byte[]> entries);
 
   byte @Nullable [] get(byte[] key);
 
   /// Visits a range in key order.
   ///
-  /// @param end the first key that is left out; null for none
-  /// @param newer entries of the range that are visited too, in place of those with their keys
+  /// @param end the exclusive end; null for none
+  /// @param newer further entries of the range, which override those with the same keys
   void forEach(
       byte[] start,
       byte @Nullable [] end,

@@ -1,21 +1,21 @@
 package io.halcyon.sql.storage;
 
-/// Writes many keys beside all transactions, at once and without a look at what is there. So they
-/// must be keys that were never written and that nobody knows of: rows and entries under a number
-/// that no committed catalog leads to.
+/// A bulk load: writes many keys outside any transaction, without checking for existing values. The
+/// keys must never have been written and must be unknown to all readers: rows and index entries
+/// under a storage id that no committed catalog references.
 ///
-/// What was written is there for good when {@link #finish} returns, whatever becomes of anybody's
-/// transaction, and is below every snapshot that is taken after that. Calls block, and throw {@link
+/// When {@link #finish} returns, the writes are durable, whatever the outcome of any transaction,
+/// and are visible to every later snapshot. Calls block, and throw {@link
 /// io.halcyon.core.failure.HalcyonException}. Owned by one thread.
 public interface KeyLoad extends AutoCloseable {
-  /// Takes a key; not necessarily written when this returns. The arrays are not changed afterwards
-  /// by anyone.
+  /// Adds a key, which may not be written yet when this returns. The arrays must not be modified
+  /// afterwards.
   void put(byte[] key, byte[] value);
 
-  /// Waits until everything is written. More may follow.
+  /// Waits until all added keys are written. More keys may be added afterwards.
   void finish();
 
-  /// Waits for nothing more; some of what was taken may still be written.
+  /// Ends the load without waiting. Some added keys may still be written.
   @Override
   void close();
 }

@@ -2,17 +2,17 @@ package io.halcyon.sql.storage;
 
 import java.util.List;
 
-/// Tells which keys have changed, round by round. Owned by one thread.
+/// Reports changed keys, in rounds. Owned by one thread.
 public interface KeyWatch extends AutoCloseable {
-  /// Keys that have changed.
+  /// The changed keys of one round.
   ///
-  /// @param keys in order, each once: all that changed after the last round and up to `upTo`, and
-  ///   perhaps others
+  /// @param keys sorted and distinct: all keys that changed after the previous round and up to
+  ///     `upTo`, and perhaps others
   record Round(List<byte[]> keys, long upTo) {}
 
-  /// Returns the next round, when it reaches a timestamp or has as many keys as it may have.
+  /// Returns the next round, once it reaches the timestamp `wanted` or its maximum number of keys.
   ///
-  /// @param waiting called now and then meanwhile; may throw
+  /// @param waiting called periodically during the wait; may throw
   /// @throws io.halcyon.core.failure.HalcyonException if the changes cannot be followed
   Round next(long wanted, Runnable waiting);
 

@@ -7,16 +7,16 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/// Reads all keys that begin alike, a page at a time. Stateless.
+/// Reads all keys with a prefix, a page at a time. Stateless.
 public final class PrefixScan {
   private static final int PAGE = 500;
   private static final byte[] NO_PART = new byte[0];
 
   private PrefixScan() {}
 
-  /// Hands out keys with their values, in their order.
+  /// Passes the keys and their values to a consumer, in key order.
   ///
-  /// @param prefix of keys without a distribution part, all on one shard
+  /// @param prefix the prefix of keys without a distribution part, which are all on one shard
   public static void forEach(
       StorageTransaction transaction, byte[] prefix, BiConsumer<byte[], byte[]> taker) {
     byte[] start = prefix;

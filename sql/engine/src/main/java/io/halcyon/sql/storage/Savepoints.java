@@ -8,23 +8,24 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What some part of a transaction was at each of its savepoints, by PostgreSQL's rules: a name
-/// means the last savepoint that has it, and hides earlier ones until that is gone.
+/// A stack of savepoints, each with the saved state of some part of a transaction. As in
+/// PostgreSQL, a name refers to the latest savepoint with that name, which hides earlier ones until
+/// it is removed.
 ///
 /// Not thread-safe.
 ///
-/// @param <T> what is kept for a savepoint
+/// @param <T> the state saved for a savepoint
 public final class Savepoints<T> {
   private record Saved<T>(String name, T state) {}
 
   private final List<Saved<T>> stack = new ArrayList<>();
 
-  /// Makes a savepoint.
+  /// Creates a savepoint.
   public void add(String name, T state) {
     stack.add(new Saved<>(name, state));
   }
 
-  /// Returns what was kept for a savepoint, which stays; later ones are gone.
+  /// Removes all savepoints after the named one, and returns its state.
   ///
   /// @throws SqlError as {@link #require}
   public T backTo(String name) {
@@ -32,7 +33,7 @@ public final class Savepoints<T> {
     return stack.getLast().state();
   }
 
-  /// @throws SqlError 3B001 if there is no savepoint of a name
+  /// @throws SqlError 3B001 if there is no savepoint with the name
   public void require(String name) {
     var _ = indexOf(name);
   }
@@ -47,7 +48,7 @@ public final class Savepoints<T> {
         SqlState.INVALID_SAVEPOINT, "savepoint \"%s\" does not exist".formatted(name));
   }
 
-  /// Forgets a savepoint and all later ones.
+  /// Removes a savepoint and all later ones.
   ///
   /// @throws SqlError as {@link #require}
   public void release(String name) {
@@ -55,7 +56,7 @@ public final class Savepoints<T> {
     stack.removeLast();
   }
 
-  /// Keeps something else for each; nothing changes if the function throws.
+  /// Replaces the state of each savepoint. Nothing changes if the function throws.
   public void replaceAll(UnaryOperator<T> change) {
     List<Saved<T>> changed =
         stack.stream()
@@ -65,12 +66,12 @@ public final class Savepoints<T> {
     stack.addAll(changed);
   }
 
-  /// Returns what is kept for each.
+  /// Returns the state of each savepoint.
   public Stream<T> states() {
     return stack.stream().map(Saved::state);
   }
 
-  /// Returns the name of the last one; null if there is none.
+  /// Returns the name of the latest savepoint; null if there is none.
   public @Nullable String innermost() {
     return stack.isEmpty() ? null : stack.getLast().name();
   }
@@ -79,7 +80,7 @@ public final class Savepoints<T> {
     return stack.size();
   }
 
-  /// Forgets all.
+  /// Removes all savepoints.
   public void clear() {
     stack.clear();
   }

@@ -4,22 +4,23 @@ import io.halcyon.sql.fragment.PageCounts;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A range that its shards are reading, each of them evaluating something over its own rows. Calls
+/// A pushed-down scan of a range, in which each shard evaluates a fragment over its own rows. Calls
 /// block, and throw {@link io.halcyon.core.failure.HalcyonException}, or {@link
 /// io.halcyon.sql.error.SqlError} if the evaluation fails. Owned by one thread.
 public interface ShardScan extends AutoCloseable {
-  /// Returns what came of some more rows, in no order; null when there are no more.
+  /// Returns the encoded result of another page, in no particular order; null when there are no
+  /// more.
   byte @Nullable [] next();
 
-  /// Instead of all calls of {@link #next}: has each shard evaluate one page, and returns the least
-  /// key at which one has stopped; null if all have come to the end. So a range is cut into parts
-  /// of bounded size without its rows being sent.
+  /// Has each shard evaluate one page, and returns the smallest key at which a shard stopped; null
+  /// if all reached the end. This splits a range into chunks of bounded size without transferring
+  /// its rows. Use it instead of {@link #next}, not in addition.
   byte @Nullable [] stride();
 
   /// Has {@link #next} report the rows that shards have read for each page.
   void onPage(Consumer<PageCounts> listener);
 
-  /// Wants no more.
+  /// Stops the scan.
   @Override
   void close();
 }

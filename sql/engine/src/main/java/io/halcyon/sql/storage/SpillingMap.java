@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A sorted map that moves its entries to a transaction's [DiskMap] when they are many. Owned by
+/// A sorted map that spills its entries to a transaction's [DiskMap] when it grows large. Owned by
 /// the session's thread.
 public final class SpillingMap implements AutoCloseable {
   private static final int ENTRY_BYTES = 64;
@@ -33,7 +33,7 @@ public final class SpillingMap implements AutoCloseable {
     }
   }
 
-  /// Adds a key as to a set; returns false if it was there.
+  /// Adds a key as to a set; returns false if it was already present.
   public boolean add(byte[] key) {
     boolean absent = !contains(key);
     if (absent) {
@@ -56,7 +56,7 @@ public final class SpillingMap implements AutoCloseable {
     forEach(NOTHING, null, visitor);
   }
 
-  /// @param end the first key that is left out; null for none
+  /// @param end the exclusive end; null for none
   public void forEach(byte[] start, byte @Nullable [] end, BiConsumer<byte[], byte[]> visitor) {
     SortedMap<byte[], byte[]> newer =
         end == null ? recent.tailMap(start) : recent.subMap(start, end);
@@ -72,7 +72,7 @@ public final class SpillingMap implements AutoCloseable {
     return recentBytes;
   }
 
-  /// Removes all entries; it may be used again.
+  /// Removes all entries. The map can be used again.
   @Override
   public void close() {
     recent.clear();

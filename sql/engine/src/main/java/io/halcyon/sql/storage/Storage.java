@@ -10,94 +10,97 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where transactions over keys come from. Thread-safe.
+/// The transactional key-value store as the SQL engine sees it. Thread-safe.
 public interface Storage extends ClusterLevel {
   /// Begins a transaction; nothing is sent yet.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction begin(TransactionMode mode);
 
-  /// The same for a client's statements: their large reads take turns with those of others.
+  /// Like {@link #begin}, for a client's statements, whose large reads are subject to admission
+  /// control.
   default StorageTransaction beginForClient(TransactionMode mode) {
     return begin(mode);
   }
 
-  /// Begins one for a client's autocommit query, which reads the present and neither writes nor
-  /// locks. It may be a {@link ReadOnlySnapshot}.
+  /// Begins a transaction for a client's autocommit query, which reads current data and neither
+  /// writes nor locks. It may be a {@link ReadOnlySnapshot}.
   default StorageTransaction beginQuery() {
     return beginForClient(TransactionMode.LOOK);
   }
 
-  /// Begins a client's read-only transaction at a snapshot that near replicas can probably serve.
-  /// Its `readTimestamp` is known at once.
+  /// Begins a client's read-only transaction at a snapshot that nearby replicas can probably serve.
+  /// Its `readTimestamp` is known immediately.
   ///
   /// @param oneQuery whether it may be a {@link ReadOnlySnapshot}
-  /// @return null if only the present can be read
+  /// @return null if only current data can be read
   default @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
     return null;
   }
 
-  /// Begins a transaction that reads what there was at a timestamp of the past.
+  /// Begins a transaction that reads the data as of a past timestamp.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction beginAt(long timestamp);
 
-  /// Begins a transaction that only keeps locks on behalf of another one, so that it is not ended
-  /// for being idle.
+  /// Begins a transaction that only holds locks on behalf of another one, and so is exempt from the
+  /// idle timeout.
   ///
-  /// @param lockTimeout after which a call that waits for a lock is refused
+  /// @param lockTimeout the time after which a call that waits for a lock fails
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction keeper(Duration lockTimeout);
 
   ClusterPlacement placement();
 
-  /// Begins to find out which keys of some prefixes are written or removed after a timestamp.
+  /// Starts watching for keys with the given prefixes that are written or deleted after a
+  /// timestamp.
   KeyWatch watch(List<byte[]> prefixes, long after);
 
-  /// Returns whether there may be keys of a prefix that have no distribution part. This is no
-  /// transaction, so asking again and again keeps no shard from serving single keys its fastest
-  /// way.
+  /// Returns whether keys with a prefix and without a distribution part may exist. It uses no
+  /// transaction, so polling does not keep a shard out of plain mode.
   boolean mayHave(byte[] prefix);
 
-  /// Returns about how many bytes the keys of some prefixes take as they are now, with their
-  /// values, without replicas and old versions.
+  /// Returns the approximate current size in bytes of the keys with the given prefixes and their
+  /// values, excluding replicas and old versions.
   long bytesOf(List<byte[]> prefixes);
 
-  /// Writes keys that nobody else knows of.
+  /// Starts a bulk load of keys that no reader knows of.
   default KeyLoad load() {
     return load(() -> Long.MAX_VALUE);
   }
 
-  /// Writes keys that nobody else knows of, for a limited time.
+  /// Starts a bulk load with an upper bound for its write timestamps.
   ///
-  /// @param notAfter asked again and again: what would be written above this timestamp is not, and
-  ///   the load fails with `DeadlineExceeded`
+  /// @param notAfter polled repeatedly; a write above this timestamp is not applied, and the load
+  ///     fails with `DeadlineExceeded`
   KeyLoad load(LongSupplier notAfter);
 
-  /// Returns whether that bound can be relied on: not while the cluster works at an older level.
+  /// Returns whether the timestamp bound of a load is enforced. At an older cluster version it is
+  /// not.
   boolean boundsLoads();
 
-  /// Returns whether all know of rows with values apart, and of what came with their level.
+  /// Returns whether the cluster version supports out-of-line values, and the other features
+  /// introduced with them.
   boolean hasValuesApart();
 
-  /// Removes all keys from `start`, with which they begin, to before `end`. Doing it twice is
-  /// harmless.
+  /// Removes all keys from `start`, which is their common prefix, up to but excluding `end`.
+  /// Idempotent.
   ///
-  /// @param readUntil the last timestamp at which anybody has known of the keys; 0 if nobody has
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` as long as they may still
-  ///   be read at that
+  /// @param readUntil the last timestamp at which a catalog referenced the keys; 0 if none ever did
+  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` as long as reads at that
+  ///     timestamp are still possible
   void drop(byte[] start, byte[] end, long readUntil);
 
-  /// Has the leader of a sequence's shard take values, outside of any transaction. A transaction
-  /// that locks the key sees the exact state; one that only reads it may see a later one.
+  /// Has the leader of a sequence's shard allocate values, outside any transaction. A transaction
+  /// that locks the key sees the exact state; one that only reads it may see a later state.
   ///
-  /// @param count 0 only reads
-  /// @return the state before; null if leaders do not serve sequences, and nothing was done
+  /// @param count the number of values; 0 only reads the state
+  /// @return the previous state; null if leaders do not serve sequences, and nothing was done
   default @Nullable SequenceState advanceSequence(byte[] key, Progression progression, long count) {
     return null;
   }
 
-  /// Does something in a transaction of its own, commits it, and returns what came of it.
+  /// Runs `work` in a new transaction, commits it, and returns the result.
   default <R> R transact(Function<StorageTransaction, R> work) {
     StorageTransaction transaction = begin(TransactionMode.DEFAULT);
     try {
@@ -109,7 +112,7 @@ public interface Storage extends ClusterLevel {
     }
   }
 
-  /// Changes something in a transaction of its own.
+  /// Runs `work` in a new transaction, and commits it.
   default void change(Consumer<StorageTransaction> work) {
     var _ =
         transact(transaction -> {
@@ -118,7 +121,7 @@ public interface Storage extends ClusterLevel {
         });
   }
 
-  /// Looks at something in a snapshot of its own, and returns what came of it.
+  /// Runs `work` in a new read-only snapshot, and returns the result.
   default <R extends @Nullable Object> R look(Function<StorageTransaction, R> work) {
     StorageTransaction transaction = begin(TransactionMode.LOOK);
     try {
@@ -128,7 +131,7 @@ public interface Storage extends ClusterLevel {
     }
   }
 
-  /// Looks at something as it was at a timestamp, and returns what came of it.
+  /// Runs `work` in a snapshot at a past timestamp, and returns the result.
   default <R> R lookAt(long timestamp, Function<StorageTransaction, R> work) {
     StorageTransaction transaction = beginAt(timestamp);
     try {
@@ -138,7 +141,8 @@ public interface Storage extends ClusterLevel {
     }
   }
 
-  /// Returns those of the session that the calling thread serves, if anybody can ask for them.
+  /// Returns the table uses of the calling thread's session, if they can be queried; otherwise a
+  /// throwaway instance.
   default TableUses tableUses() {
     return new TableUses();
   }

@@ -14,32 +14,32 @@ import org.jspecify.annotations.Nullable;
 /// writes.
 ///
 /// Calls block, and throw {@link io.halcyon.core.failure.HalcyonException}: with `MustRestart` or
-/// `Conflicted` if it lost against another one, `LockNotAvailable` if a lock is not to be had (the
-/// transaction goes on), `TxnEnded` if it is over, `Ambiguous` if a commit's outcome is unknown.
-/// Owned by one thread at a time, except {@link #cancel}. Arrays that are handed over or out are
-/// not changed afterwards by anyone.
+/// `Conflicted` for a serialization failure, `LockNotAvailable` if a lock cannot be acquired (the
+/// transaction continues), `TxnEnded` if the transaction has ended, `Ambiguous` if a commit's
+/// outcome is unknown. Owned by one thread at a time, except {@link #cancel}. Arrays that are
+/// passed in or returned must not be modified afterwards.
 public interface StorageTransaction {
-  /// Most ranges that are read at once.
+  /// The maximum number of ranges in one read.
   int RANGES_MAX = 1_024;
 
-  /// Returns the values of keys, in their order; null for what is absent.
+  /// Returns the values of keys, in the same order; null for an absent key.
   List<byte @Nullable []> get(List<byte[]> keys);
 
-  /// As {@link #get}, of index entries whose rows are read next.
+  /// Like {@link #get}, for index entries whose rows are read next.
   default List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
     return get(keys);
   }
 
-  /// Returns the value of a key, null if it is absent. That it is unchanged is checked at the
-  /// commit, whatever the isolation.
+  /// Returns the value of a key; null if it is absent. The commit validates the read at every
+  /// isolation level.
   byte @Nullable [] getValidated(byte[] key);
 
-  /// As {@link #get}; but the transaction may commit, and its snapshot may move, though they have
-  /// changed since.
+  /// Like {@link #get}, but the read is not validated: the transaction may commit, and its snapshot
+  /// may advance, even if the keys have changed since.
   List<byte @Nullable []> peek(List<byte[]> keys);
 
-  /// As {@link #peek}; but with `READ_COMMITTED` of what is committed by now, while the statement
-  /// keeps its snapshot.
+  /// Like {@link #peek}, but under `READ_COMMITTED` reads the latest committed values. The
+  /// statement keeps its snapshot.
   default List<byte @Nullable []> peekLatest(List<byte[]> keys) {
     long snapshot = swapSnapshot(0);
     List<byte @Nullable []> values = peek(keys);
@@ -47,39 +47,41 @@ public interface StorageTransaction {
     return values;
   }
 
-  /// Moves the snapshot up to a timestamp at which another transaction has read; loses if what has
-  /// to be unchanged is not. With `SNAPSHOT` it stays where it is once something has been read.
+  /// Advances the snapshot to a timestamp at which another transaction has read. Fails if a
+  /// validated read has changed. Under `SNAPSHOT`, the snapshot stays fixed once something has been
+  /// read.
   void advance(long timestamp);
 
-  /// A statement begins: with `READ_COMMITTED` it reads what is committed by now. Nothing changes
-  /// with other isolations.
+  /// Starts a statement, which under `READ_COMMITTED` gets a new snapshot. Does nothing at other
+  /// isolation levels.
   void newSnapshot();
 
-  /// As {@link #newSnapshot}, with a way back.
+  /// Like {@link #newSnapshot}, but lets the caller restore the previous snapshot.
   ///
-  /// @param to what this has returned before; 0 for a new one
-  /// @return the one that is left
+  /// @param to a snapshot that this method returned earlier; 0 for a new one
+  /// @return the snapshot that was replaced
   long swapSnapshot(long to);
 
-  /// Says whether all that is read from now on is checked at the commit, whatever the isolation.
+  /// Sets whether the commit validates all reads from now on, at every isolation level.
   ///
-  /// @return what was said before
+  /// @return the previous setting
   boolean validateReads(boolean always);
 
-  /// Bounds its waits for locks.
+  /// Sets the timeout for lock waits.
   ///
-  /// @param millis is asked before each lock and the commit; 0 for the router's own bound
+  /// @param millis called before each lock and before the commit; 0 for the router's own timeout
   void lockTimeout(LongSupplier millis);
 
-  /// Returns a part of a range, in key order or, if `reverse`, against it.
+  /// Returns a page of a range, in key order or, if `reverse`, in descending order.
   ScanPage scan(ScanRequest request);
 
-  /// Returns parts of several ranges, each as from {@link #scan}, while each shard is asked once.
+  /// Returns a page of each of several ranges, like {@link #scan}, with one request per shard.
   ///
-  /// @return for each range its part; those that there was no room for are left whole
+  /// @return a part for each range; a range that exceeds the limit is returned unread, as its own
+  ///     rest
   List<RangePart> scanAll(RangesRequest request);
 
-  /// Returns the first key of a range that the transaction has written, which shards do not know;
+  /// Returns the first key of a range with a buffered write, which the shards do not know yet;
   /// `end` if there is none.
   byte[] knownToShardsUpTo(byte[] start, byte[] end);
 
@@ -88,62 +90,64 @@ public interface StorageTransaction {
     return Arrays.equals(knownToShardsUpTo(key, Arrays.copyOf(key, key.length + 1)), key);
   }
 
-  /// Has the shards evaluate a fragment over their rows of a range that is all {@linkplain
-  /// #knownToShardsUpTo known to them}.
+  /// Has the shards evaluate a fragment over their rows of a range, which must have {@linkplain
+  /// #knownToShardsUpTo no buffered writes}.
   ///
   /// @param part as in {@link ScanRequest}
-  /// @param fragment as {@link io.halcyon.sql.fragment.Fragment} makes it
+  /// @param fragment an encoded {@link io.halcyon.sql.fragment.Fragment}
   default ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
     return scanAtShards(List.of(new KeyRange(start, end, part)), fragment);
   }
 
-  /// The same for the first of some ranges. The fragment joins it with the others, and all count as
-  /// read.
+  /// Has the shards evaluate a fragment over the first range. The fragment joins it with the other
+  /// ranges, and all count as read.
   ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment);
 
-  /// Locks keys; what they hold is returned as by {@link #get}.
+  /// Locks keys, and returns their values as {@link #get} does.
   ///
-  /// `KEY_SHARE` shows the newest versions, too, but neither reads them nor moves the snapshot.
+  /// `KEY_SHARE` also returns the newest versions, but neither counts as a read nor advances the
+  /// snapshot.
   ///
-  /// @param existingOnly whether keys that turn out to be absent are only read
+  /// @param existingOnly whether absent keys are only read, not locked
   LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly);
 
-  /// Locks keys, also absent ones.
+  /// Locks keys, including absent ones.
   default LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
     return lock(keys, strength, policy, false);
   }
 
-  /// Fetches in one round trip what is about to be read and locked. A hint: it changes no result,
-  /// and waits for no lock.
+  /// Fetches in one round trip the keys that are about to be read and locked. This is a hint: it
+  /// changes no result, and waits for no lock.
   default void prefetch(List<byte[]> reads, List<KeyLock> locks) {}
 
-  /// Releases the prefetched locks that were not asked for since.
+  /// Releases the prefetched locks that were not requested since.
   default void endPrefetch() {}
 
   record KeyLock(byte[] key, LockStrength strength) {}
 
-  /// Returns whether all four strengths are told apart. While the cluster works at an older level
-  /// there are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
+  /// Returns whether all four lock strengths are distinguished. At an older cluster version there
+  /// are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
   boolean hasLockModes();
 
-  /// Waits until those of some keys that it has locked `NO_KEY_UPDATE` are locked `UPDATE`.
+  /// Upgrades the transaction's `NO_KEY_UPDATE` locks on these keys to `UPDATE`, waiting if
+  /// necessary.
   void upgradeLocks(List<byte[]> keys);
 
-  /// Takes keys that are about to be written for absent, without asking: the commit loses if one is
-  /// there then.
+  /// Assumes, without reading, that keys about to be written are absent. The commit fails if one
+  /// exists.
   ///
-  /// @return false if that cannot be done; nothing has happened then
+  /// @return false, without effect, if a blind write is not possible
   boolean presumeVacant(List<byte[]> keys);
 
-  /// Buffers a change of a row that it has neither read nor written: the commit, which must come
-  /// next, loses if there is none.
+  /// Buffers a blind update of a row that the transaction has neither read nor written. The commit
+  /// must come next, and fails if the row does not exist.
   ///
-  /// @param patch as {@link io.halcyon.sql.encoding.RowPatch} has it; null removes the row
-  /// @return false if that cannot be done; nothing has happened then
+  /// @param patch an encoded {@link io.halcyon.sql.encoding.RowPatch}; null deletes the row
+  /// @return false, without effect, if a blind write is not possible
   boolean patch(byte[] key, byte @Nullable [] patch);
 
-  /// Returns what the commit was answered about a patch; empty for nothing.
+  /// Returns the result of the patch from the commit's response; empty if there is none.
   default byte[] patchAnswer() {
     return new byte[0];
   }
@@ -160,15 +164,15 @@ public interface StorageTransaction {
     put(key, value);
   }
 
-  /// Buffers a write that is removed some time after the commit.
+  /// Buffers a write that expires some time after the commit.
   void putFor(byte[] key, byte[] value, Duration life);
 
-  /// Buffers a removal.
+  /// Buffers a delete.
   void delete(byte[] key);
 
-  /// Buffers a write, or with null a removal, of a key that nobody changes without changing another
-  /// one which this transaction writes, too: an index's entry with its row. That one's check for
-  /// conflicts stands for both.
+  /// Buffers a write, or with null a delete, of a derived key such as an index entry. Any writer of
+  /// that key also writes a base key, such as the row, which this transaction writes too. The
+  /// conflict check of the base key covers both.
   default void derive(byte[] key, byte @Nullable [] value) {
     if (value == null) {
       delete(key);
@@ -177,16 +181,16 @@ public interface StorageTransaction {
     }
   }
 
-  /// Fails as the writes would, if so many keys are more than any transaction may write.
+  /// Fails early, as the writes would, if this many keys exceed the limit of a transaction.
   default void requireWritable(long keys) {}
 
-  /// Returns from how many bytes on per-row state should go to a [#diskMap]; `Long.MAX_VALUE` if
-  /// there is no disk for it, and then the writes are bounded by memory, too.
+  /// Returns the size in bytes above which per-row state should spill to a [#diskMap]. Returns
+  /// `Long.MAX_VALUE` if there is no spill space; the writes are then bounded by memory too.
   default long spillBytes() {
     return Long.MAX_VALUE;
   }
 
-  /// Creates an empty map, if [#spillBytes] says that there is a disk.
+  /// Creates an empty map. Allowed only if [#spillBytes] reports spill space.
   default DiskMap diskMap() {
     throw new IllegalStateException("this storage has no temporary files");
   }
@@ -198,14 +202,15 @@ public interface StorageTransaction {
 
   void release(String name);
 
-  /// Relies on keys being unchanged up to a timestamp, without reading them. A commit that comes
-  /// later checks that they still are.
+  /// Records, without reading, that keys are known to be unchanged up to a timestamp. A commit
+  /// above that timestamp validates that they still are.
   void relyOn(KeyRange keys, long until);
 
-  /// Commits; the transaction is over whatever this throws. Returns its timestamp, 0 if it wrote
-  /// nothing.
+  /// Commits, and returns the commit timestamp; 0 if nothing was written. The transaction has ended
+  /// even if this throws.
   ///
-  /// @param notAfter the greatest timestamp at which it may write; beyond it is `MustRestart`
+  /// @param notAfter the highest allowed commit timestamp; above it the commit fails with
+  ///     `MustRestart`
   long commit(long notAfter);
 
   /// Commits without a bound on the timestamp.
@@ -213,36 +218,36 @@ public interface StorageTransaction {
     return commit(Long.MAX_VALUE);
   }
 
-  /// Ends it without effect; nothing happens if it is over.
+  /// Rolls back the transaction. Does nothing if it has ended.
   void rollback();
 
-  /// Returns the snapshot that is read; 0 before the first read.
+  /// Returns the timestamp of the snapshot; 0 before the first read.
   long readTimestamp();
 
-  /// Makes the call under way fail, and all that read, write or commit until {@link #resume}. One
-  /// that waits for a lock ends the transaction. Any thread.
+  /// Makes the call in progress fail, and all reads, writes and commits until {@link #resume}.
+  /// Cancelling a lock wait ends the transaction. Any thread may call it.
   void cancel();
 
-  /// Takes calls again after {@link #cancel}.
+  /// Accepts calls again after {@link #cancel}.
   default void resume() {}
 
-  /// Begins to count what is asked of shards; returns what tells how much it has been since.
+  /// Starts counting shard requests, and returns a supplier of the traffic since this call.
   Supplier<Traffic> meter();
 
-  /// Says that the next {@link #get} asks for the rows of the index entries that are read now, so
-  /// that shards can send them along. It changes no result.
+  /// A hint that the next {@link #get} requests the rows of the index entries being read, so that
+  /// shards can send them along. It changes no result.
   ///
   /// @param mapping an encoded {@link io.halcyon.sql.encoding.RowKeyMapping}
-  /// @param rowsMax of how many of the first entries
+  /// @param rowsMax the number of leading entries whose rows are needed
   record RowHint(byte[] mapping, int rowsMax) {}
 
   /// A range to read.
   ///
-  /// @param start first key
-  /// @param end first key that is not in it
-  /// @param part the distribution part of all keys in it, so that one shard is asked; null to ask
-  ///   all
-  /// @param limit most rows
+  /// @param start the inclusive start
+  /// @param end the exclusive end
+  /// @param part the distribution part of all keys in the range, so that only one shard is read;
+  ///     null to read all shards
+  /// @param limit the maximum number of rows
   record ScanRequest(
       byte[] start,
       byte[] end,
@@ -256,18 +261,19 @@ public interface StorageTransaction {
     }
   }
 
-  /// Rows of a range.
+  /// A page of a range.
   ///
-  /// @param more whether there may be more: go on behind the last key, or before it if reverse
+  /// @param more whether there may be more rows: continue after the last key, or before it in a
+  ///     reverse scan
   record ScanPage(List<byte[]> keys, List<byte[]> values, boolean more) {}
 
   /// Ranges to read.
   ///
-  /// @param ranges in the order of their keys or, if `reverse`, against it; none with a key of
-  ///   another. At most {@link #RANGES_MAX}, no points
-  /// @param limit about how many rows are wanted now
-  /// @param limitEach how many rows of each range are wanted at all; there may be more if it comes
-  ///   in several parts
+  /// @param ranges disjoint ranges in key order or, if `reverse`, in descending order; at most
+  ///     {@link #RANGES_MAX}, and no single keys
+  /// @param limit the approximate number of rows to return from this call
+  /// @param limitEach the total number of rows needed from each range; a range that arrives in
+  ///     several parts may return more
   record RangesRequest(
       List<KeyRange> ranges, int limit, int limitEach, boolean reverse, @Nullable RowHint rows) {
     public RangesRequest(List<KeyRange> ranges, int limit, int limitEach, boolean reverse) {
@@ -275,18 +281,18 @@ public interface StorageTransaction {
     }
   }
 
-  /// Rows of one of several ranges.
+  /// A page of one of several ranges.
   ///
-  /// @param rest what is left of the range; null for nothing
+  /// @param rest the unread remainder of the range; null if there is none
   record RangePart(List<byte[]> keys, List<byte[]> values, @Nullable KeyRange rest) {}
 
-  /// What was locked.
+  /// The result of a lock request.
   ///
-  /// @param values as of {@link #get}; null also for what was skipped
-  /// @param skipped for each key, whether it was left alone because another one has it
+  /// @param values as from {@link #get}; also null for a skipped key
+  /// @param skipped for each key, whether it was skipped because another transaction has locked it
   /// @param changed for each key, whether it is absent or newer than the snapshot
   record LockedRows(List<byte @Nullable []> values, boolean[] skipped, boolean[] changed) {
-    /// Of keys that nobody else has, or has changed.
+    /// Returns the result for keys that no other transaction has locked or changed.
     public static LockedRows uncontended(List<byte @Nullable []> values) {
       return new LockedRows(values, new boolean[values.size()], new boolean[values.size()]);
     }

@@ -5,15 +5,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
-/// What one session has to do with tables, so that an operator can be told for whom a change of the
-/// schema waits, and who waits for it. The locks do not tell: a lease stands for many sessions, and
-/// who waits lets go again and again. Nothing is decided by this. Thread-safe.
+/// The metadata locks that one session holds or awaits, so that an operator can see which sessions
+/// block DDL and which wait for it. The real locks do not show that: one catalog lease stands for
+/// many sessions, and a waiter releases its locks repeatedly. For monitoring only. Thread-safe.
 public final class TableUses {
   public enum Kind {
-    /// Changes of their schema wait until its transaction has ended.
+    /// DDL on the tables waits until the session's transaction ends.
     USES,
     AWAITS_USE,
-    /// It keeps others away from them.
+    /// The session holds exclusive locks on the tables.
     CHANGES,
     AWAITS_CHANGE
   }
@@ -22,9 +22,9 @@ public final class TableUses {
 
   private final IdentityHashMap<Object, Use> byHolder = new IdentityHashMap<>();
 
-  /// Replaces what a holder has noted before.
+  /// Replaces a holder's previous record.
   ///
-  /// @param tables their ids, negated for the lock that only writers share
+  /// @param tables the table ids, negated for the writers' lock
   public synchronized void note(Object holder, Kind kind, Collection<Integer> tables) {
     byHolder.put(holder, new Use(kind, List.copyOf(tables)));
   }
@@ -33,12 +33,13 @@ public final class TableUses {
     byHolder.remove(holder);
   }
 
-  /// Returns the ids of tables.
+  /// Returns the ids of the tables with a kind of use.
   public List<Integer> tables(Kind kind) {
     return noted(kind).stream().map(Math::abs).distinct().toList();
   }
 
-  /// Returns those of the {@link #tables} that it writes to, or from which it keeps only writers.
+  /// Returns those of the {@link #tables} that the session writes, or on which it blocks only
+  /// writers.
   public List<Integer> writing(Kind kind) {
     Set<Integer> noted = Set.copyOf(noted(kind));
     boolean uses = kind == Kind.USES || kind == Kind.AWAITS_USE;

@@ -1,10 +1,12 @@
 package io.halcyon.sql.storage;
 
-/// What a transaction has asked of shards during some time.
+/// A transaction's shard requests during some period.
 ///
-/// @param shards how many were asked, or will get writes at the commit
-/// @param requests how many there were; those that only keep the transaction alive do not count
-/// @param retries how many requests came to nothing: no leader, no answer, somebody in the way
-/// @param bytes of the keys and values that came back, and of what shards have evaluated
-/// @param shardsWritten on how many the transaction writes, whenever it has begun to
+/// @param shards the number of shards that were contacted, or that will get writes at the commit
+/// @param requests the number of requests, excluding heartbeats
+/// @param retries the number of failed requests: no leader, no response, or blocked by another
+///     transaction
+/// @param bytes the size of the returned keys, values and fragment results
+/// @param shardsWritten the number of shards that the transaction writes, including writes before
+///     this period
 public record Traffic(int shards, long requests, long retries, long bytes, int shardsWritten) {}

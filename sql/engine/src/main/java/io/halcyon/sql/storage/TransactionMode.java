@@ -3,30 +3,30 @@ package io.halcyon.sql.storage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// How a transaction is to be run.
+/// The characteristics of a transaction.
 ///
-/// @param readAt packed timestamp of the snapshot; null for one of now
+/// @param readAt the packed timestamp of the snapshot; null to read current data
 public record TransactionMode(
     Isolation isolation, boolean readOnly, boolean deferrable, @Nullable Long readAt) {
   public static final TransactionMode DEFAULT =
       new TransactionMode(Isolation.SERIALIZABLE, false, false, null);
 
-  /// A snapshot, to look at.
+  /// A read-only snapshot.
   public static final TransactionMode LOOK =
       new TransactionMode(Isolation.SNAPSHOT, true, false, null);
 
-  /// Returns whether another one sees the same.
+  /// Returns whether another mode has the same isolation level and read timestamp.
   public boolean readsAs(TransactionMode other) {
     return isolation == other.isolation && Objects.equals(readAt, other.readAt);
   }
 
-  /// Returns the same as of a packed timestamp, at which it may only read.
+  /// Returns this mode, read-only and as of a packed timestamp.
   public TransactionMode asOf(long timestamp) {
     return new TransactionMode(isolation, true, deferrable, timestamp);
   }
 
-  /// How much of other transactions may be seen. What PostgreSQL calls repeatable read is
-  /// `SNAPSHOT`; read uncommitted is `READ_COMMITTED`, as there.
+  /// The isolation level. PostgreSQL's repeatable read is `SNAPSHOT`; read uncommitted is
+  /// `READ_COMMITTED`, as in PostgreSQL.
   public enum Isolation {
     SERIALIZABLE,
     SNAPSHOT,

@@ -2,10 +2,10 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.sql.context.ClusterLocks;
 
-/// Books a statement's time as a lock wait, from the first call of `waiting` until it is closed.
-/// Timers may overlap. Owned by the thread that has asked for it.
+/// Accounts a statement's time as a lock wait, from the first call of `waiting` until the timer is
+/// closed. Timers may overlap. Owned by the thread that requested it.
 public interface WaitTimer extends AutoCloseable {
-  /// For work that is no session's statement.
+  /// A timer for work outside any session's statement.
   WaitTimer NONE = new WaitTimer() {};
 
   default void waiting() {}
