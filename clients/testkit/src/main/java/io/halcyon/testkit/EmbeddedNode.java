@@ -51,7 +51,7 @@ public final class EmbeddedNode implements AutoCloseable {
     return start(config);
   }
 
-  /// The same with other settings, for this time.
+  /// Starts the node with other settings, which apply to this start only.
   public synchronized EmbeddedNode start(NodeConfig settings) throws IOException {
     if (running == null || running.whenClosed().isDone()) {
       resume();
@@ -80,13 +80,13 @@ public final class EmbeddedNode implements AutoCloseable {
     }
   }
 
-  /// Stops the node without a farewell: nobody is told, and leaders are lost with it. Keeps its
-  /// data. Within one JVM this is as near as one gets to `kill -9`; unlike that it closes the
-  /// files.
+  /// Stops the node abruptly: the other nodes are not notified, and its shards lose their leaders.
+  /// Keeps its data. This is the closest equivalent of `kill -9` within one JVM, except that it
+  /// closes the files.
   public synchronized void kill() {
     Node node = running;
     running = null;
-    // Frozen threads cannot end. The network stays blocked, so that they send nothing more.
+    // Frozen threads cannot terminate. The network stays blocked, so that they send nothing more.
     clock.thaw();
     try {
       if (node != null) {
