@@ -3,23 +3,24 @@ package io.halcyon.sql.access;
 import io.halcyon.sql.bound.SortKey;
 import java.util.List;
 
-/// One way to do a `TableAccess`.
+/// One way to execute a `TableAccess`.
 ///
-/// @param name for people: `Seq Scan`, `Index Scan using t_pkey`, ...
-/// @param index which index is read, by its number; what it means is the table layer's business
-/// @param reverse whether it is read from its end
-/// @param rows how many are estimated to be returned
-/// @param cost estimated, in units of about one row read in sequence
-/// @param costInAnyOrder the same if the order is not needed: shards evaluate long ranges then
-/// @param guessed whether the costs rest on usual shares of rows, for want of statistics or values
-/// @param ordering in which rows come, by columns of the relation; empty if in none
-/// @param apart whether only those are in that order for which conditions name the same values, of
-///   several
-/// @param oneShard whether one shard is asked
-/// @param points whether all keys are known, so that one request reads many; else there is one at
-///   for each combination of values
-/// @param rowsEach of rows for which conditions name the same values only the first so many are
-///   wanted; more may come
+/// @param name the display name: `Seq Scan`, `Index Scan using t_pkey`, ...
+/// @param index the number of the index that is read; only the table layer interprets it
+/// @param reverse whether the index is read backwards
+/// @param rows the estimated number of rows returned
+/// @param cost the estimated cost, in units of about one sequentially read row
+/// @param costInAnyOrder the cost if no order is required, in which case shards evaluate long
+///     ranges
+/// @param guessed whether the costs use default selectivities, because statistics or values are
+///     missing
+/// @param ordering the order of the rows, by columns of the relation; empty if they are unordered
+/// @param apart whether the order holds only within each of several combinations of values that the
+///     predicates list
+/// @param oneShard whether only one shard is read
+/// @param points whether all keys are known, so that one request reads many; otherwise each
+///     combination of values needs a request
+/// @param rowsEach how many rows are needed for each combination of values; more may be returned
 public record AccessPath(
     String name,
     int index,
@@ -37,12 +38,12 @@ public record AccessPath(
     ordering = List.copyOf(ordering);
   }
 
-  /// Returns the same way, of which nobody minds in which order rows come.
+  /// Returns this path without its ordering guarantee.
   public AccessPath inAnyOrder() {
     return taken(List.of(), false, rowsEach);
   }
 
-  /// Returns the same way to the first rows for each combination of values.
+  /// Returns this path limited to the first rows of each combination of values.
   public AccessPath firstOfEach(long count) {
     return taken(ordering, apart, count);
   }
@@ -63,7 +64,7 @@ public record AccessPath(
         count);
   }
 
-  /// Of what is read whole.
+  /// Creates the path of a full scan.
   public AccessPath(
       String name, int index, boolean reverse, double rows, double cost, List<SortKey> ordering) {
     this(

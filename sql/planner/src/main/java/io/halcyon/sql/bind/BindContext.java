@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What the binders of one statement share. Not thread-safe.
+/// The state that the binders of one statement share. Not thread-safe.
 final class BindContext {
   final Catalog catalog;
   final SessionContext session;
@@ -24,27 +24,27 @@ final class BindContext {
   final OperatorBinder operators;
   final TypeBinder types;
   final Expansion expansion;
-  // The tables within whose policies this is.
+  // The ids of the tables whose policies are being bound.
   final Set<Long> policed;
   final @Nullable Function<RelationDescriptor, Target> targets;
-  // The changes within WITH that were bound so far.
+  // The DML statements in WITH clauses that have been bound so far.
   final List<BoundQuery.Changed> changed = new ArrayList<>();
 
   // The id of the view whose query is being bound; 0 for none.
   long view;
   SystemColumns systemColumns = new SystemColumns(false);
-  // Is told what calls and operators mean; null if nobody asks.
+  // Records the functions that calls and operators resolve to; null if they are not needed.
   @Nullable Resolutions resolutions;
 
-  /// For what changes no rows.
+  /// Creates the context of a statement without DML.
   ///
-  /// @param declared types of the parameters; `unknown` where they are to be found
-  /// @param fixed whether there are no parameters but those
+  /// @param declared the parameter types; `unknown` where they must be inferred
+  /// @param fixed whether the declared parameters are the only ones
   BindContext(Catalog catalog, SessionContext session, List<SqlType> declared, boolean fixed) {
     this(catalog, session, declared, fixed, null);
   }
 
-  /// @param targets what changes of a table must know of it; null where nothing may be changed
+  /// @param targets describes a table as a DML target; null where DML is not allowed
   BindContext(
       Catalog catalog,
       SessionContext session,
@@ -72,32 +72,32 @@ final class BindContext {
     this.types = new TypeBinder(catalog);
   }
 
-  /// See {@link io.halcyon.sql.context.SessionServices#variable}. Only a statement's own text knows
-  /// variables: not that of a view, a default or a check.
+  /// See {@link io.halcyon.sql.context.SessionServices#variable}. Variables are visible only in a
+  /// statement's own text, not in a view, a default or a check.
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return targets == null || view != 0 ? null : session.services().variable(name, required, at);
   }
 
-  /// Notes which function a call or an operator means.
+  /// Records the function that a call or an operator resolves to.
   void resolved(io.halcyon.sql.function.Function function, Position at) {
     if (resolutions != null && view == 0) {
       resolutions.add(function, at);
     }
   }
 
-  /// Returns whether what is being bound is a statement's own text, and none that a catalog keeps.
+  /// Returns whether a statement's own text is being bound, rather than SQL stored in the catalog.
   boolean isOwnText() {
     return targets != null && view == 0;
   }
 
-  /// Returns the transition table that a name means, as far as variables are known; else null.
+  /// Returns the transition table with this name, or null. It is visible only where variables are.
   BoundQuery.@Nullable Given transitionTable(List<String> name) {
     return targets == null || view != 0 || name.size() > 1
         ? null
         : session.services().transitionTable(name.getFirst());
   }
 
-  /// Returns what `$number` stands for: in the body of a function its argument.
+  /// Binds `$number`, which in a function body refers to the function's argument.
   BoundExpression parameter(int number, Position at) {
     BoundExpression argument = variable(List.of("$" + number), true, at);
     return argument != null
@@ -105,8 +105,8 @@ final class BindContext {
         : new BoundExpression.Parameter(at, parameters.of(number, at), -1, number);
   }
 
-  /// Returns that of a condition of a table's policy, which means the same whatever the reader's
-  /// settings are.
+  /// Returns the context for the predicate of a table's policy. The predicate must not depend on
+  /// the reader's settings.
   BindContext ofPolicy(Catalog names, long table) {
     Set<Long> within = new HashSet<>(policed);
     within.add(table);

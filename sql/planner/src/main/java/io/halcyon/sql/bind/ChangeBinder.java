@@ -32,9 +32,9 @@ public final class ChangeBinder {
   private final QueryBinder queries;
   private final Function<RelationDescriptor, Target> targets;
 
-  /// A bound statement.
+  /// A bound DML statement.
   ///
-  /// @param beside what its `WITH` changes, in the order of the text
+  /// @param beside the DML statements in its `WITH` clause, in textual order
   /// @param parameters the types of its parameters
   public record Bound(
       BoundChange change, List<BoundQuery.Changed> beside, List<SqlType> parameters) {}
@@ -46,11 +46,11 @@ public final class ChangeBinder {
     this.targets = targets;
   }
 
-  /// Binds a statement, and finds the types of those parameters that are not declared.
+  /// Binds a statement and infers the types of undeclared parameters.
   ///
-  /// @param targets what changes of a table must know of it
-  /// @param declared types of the first parameters; `unknown` where they are to be found
-  /// @throws SqlError if it means nothing
+  /// @param targets describes a table as a DML target
+  /// @param declared the types of the first parameters; `unknown` where they must be inferred
+  /// @throws SqlError if the statement is semantically invalid
   public static Bound prepare(
       DataStatement statement,
       Catalog catalog,
@@ -84,10 +84,10 @@ public final class ChangeBinder {
     };
   }
 
-  /// What a statement changes: as it names it, and as the table that this is.
+  /// The target of a statement: the relation that it names, and the underlying table.
   record Aim(Destination named, Target target) {}
 
-  /// Finds what a statement changes.
+  /// Resolves the target of a statement.
   ///
   /// @param command null for `MERGE`
   Aim aim(QualifiedName name, @Nullable Command command) {
@@ -167,8 +167,8 @@ public final class ChangeBinder {
     return new BoundChange.Delete(source.target, source.rows(reads), returning, reads);
   }
 
-  /// The rows that an `UPDATE` or `DELETE` is about. Which policies decide on them is known only
-  /// when the rest of it has been bound.
+  /// The source rows of an `UPDATE` or `DELETE`. Which policies apply to them is known only after
+  /// the rest of the statement has been bound.
   private final class Source {
     final Scope scope = new Scope(null);
     final Aim aim;

@@ -34,7 +34,7 @@ final class Coercion {
   final Collations collations;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
-  /// Parameters of these types take a value as it is.
+  /// Parameters of these types accept a value without conversion.
   private static final Set<SqlType> OPEN =
       Set.of(
           Types.ANY,
@@ -45,8 +45,8 @@ final class Coercion {
           Types.ANYCOMPATIBLENONARRAY,
           Types.ANYCOMPATIBLEARRAY);
 
-  /// The slot of all placeholders: each stands right in what provides its value, so that none is
-  /// mistaken for another, and what is written alike is equal.
+  /// The slot of all placeholders. Each placeholder sits directly inside the expression that
+  /// provides its value, so they cannot be confused, and identically written expressions are equal.
   static final int SLOT = 0;
 
   Coercion(Catalog catalog, SessionContext session, ParameterTypes parameters) {
@@ -56,17 +56,17 @@ final class Coercion {
     this.parameters = parameters;
   }
 
-  /// Has somebody told of each literal what it is read as.
+  /// Registers a listener that receives each literal's text and the constant that it is parsed as.
   void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
     literals = listener;
   }
 
-  /// Returns whether there is a way.
+  /// Returns whether a cast exists in the given context.
   static boolean possible(SqlType from, SqlType to, Cast.Context context) {
     return io.halcyon.sql.function.Coercibility.possible(from, to, context);
   }
 
-  /// Converts to a type and modifier, or returns null if there is no way.
+  /// Converts to a type and modifier, or returns null if no cast exists.
   @Nullable BoundExpression toTarget(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
     CastTarget to =
@@ -78,8 +78,8 @@ final class Coercion {
     return possible(operand.type(), target, context) ? to.sized(typed(operand, to, context)) : null;
   }
 
-  /// As {@link #toTarget}, and makes the value one of the target's domain, or no longer one of its
-  /// own.
+  /// Like {@link #toTarget}, but also converts the value to the target's domain, or strips its own
+  /// domain.
   @Nullable BoundExpression toDeclared(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
     BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
@@ -100,7 +100,7 @@ final class Coercion {
             RowExpressions.conditions(target, catalog, session));
   }
 
-  /// Converts implicitly to a type to which there is a way.
+  /// Converts implicitly to a type. The cast must exist.
   BoundExpression implicit(BoundExpression operand, SqlType target) {
     return typed(
         operand,
@@ -108,8 +108,8 @@ final class Coercion {
         Cast.Context.IMPLICIT);
   }
 
-  /// What has no type yet is given one; a row constructor's fields are converted in its place; all
-  /// else is cast.
+  /// Assigns the type to an untyped value, converts a row constructor field by field, and casts
+  /// anything else.
   private BoundExpression typed(BoundExpression value, CastTarget to, Cast.Context context) {
     SqlType from = value.type();
     SqlType type = to.type();
@@ -175,7 +175,8 @@ final class Coercion {
         SqlState.CANNOT_COERCE, "cannot cast type %s to %s".formatted(from, to.type()), to.at());
   }
 
-  /// Returns whether it is in a view or in the body of an SQL function, whose author has named it.
+  /// Returns whether the constant is in a view or an SQL function body, so that its author wrote
+  /// it.
   private boolean isOfDefinition(BoundExpression.Constant constant) {
     FunctionDescriptor function = session.services().runningFunction();
     return constant.at().stored()
@@ -216,12 +217,12 @@ final class Coercion {
         || element.equals(Types.JSONPATH);
   }
 
-  /// Requires a condition.
+  /// Coerces an operand to boolean.
   BoundExpression condition(BoundExpression operand, String construct) {
     return assignable(operand, Types.BOOL, construct);
   }
 
-  /// Requires a value of a type, as if it were stored.
+  /// Coerces an operand to a type by an assignment cast.
   BoundExpression assignable(BoundExpression operand, SqlType type, String construct) {
     if (operand.type().equals(type)) {
       return operand;
@@ -237,7 +238,7 @@ final class Coercion {
     return converted;
   }
 
-  /// Chooses the type that several are brought to.
+  /// Chooses the common type of several operands.
   SqlType commonType(List<BoundExpression> operands, String construct) {
     CommonType.Choice choice =
         CommonType.choose(operands.stream().map(BoundExpression::type).toList());
@@ -252,7 +253,7 @@ final class Coercion {
     return collations.derived(choice.type(), operands);
   }
 
-  /// Brings one of several to their common type.
+  /// Converts one operand to the common type.
   BoundExpression toCommon(BoundExpression operand, SqlType common, String construct) {
     if (operand.type().equals(common)) {
       return Collations.apply(operand, common.collation());
@@ -275,7 +276,7 @@ final class Coercion {
     return List.copyOf(converted);
   }
 
-  /// Returns the modifier that all have, or -1.
+  /// Returns the modifier that all operands share, or -1.
   static int commonModifier(List<BoundExpression> operands) {
     int modifier = operands.getFirst().modifier();
     for (BoundExpression operand : operands) {

@@ -18,21 +18,21 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a change names: a table, or a view whose rows are those of one table. Its columns are given
-/// as expressions over the table's, so that the change is bound as one of the table
+/// The relation that a DML statement names: a table, or an updatable view of one table. Its columns
+/// are expressions over the table's columns, so the statement is bound against the table
 /// (docs/internals/catalog-and-ddl.md#views). Immutable.
 ///
-/// @param columns what those of `named` are; null if that is the table
-/// @param views between the statement and the table, the outermost first
-/// @param catalog is told which columns are used
+/// @param columns the expressions for the columns of `named`; null if `named` is the table
+/// @param views the views between the statement and the table, outermost first
+/// @param catalog is notified of the columns that are used
 record Destination(
     RelationDescriptor named,
     RelationDescriptor table,
     @Nullable List<BoundExpression> columns,
     List<View> views,
     Catalog catalog) {
-  /// @param columns over the table's
-  /// @param condition over the table's columns; null if it has all rows
+  /// @param columns expressions over the table's columns
+  /// @param condition a predicate over the table's columns; null if the view shows all rows
   record View(
       RelationDescriptor relation,
       List<BoundExpression> columns,
@@ -44,7 +44,7 @@ record Destination(
     return new Destination(table, table, null, List.of(), catalog);
   }
 
-  /// Returns a view of this.
+  /// Returns this relation as seen through one more view.
   Destination under(View view) {
     return new Destination(
         view.relation(),
@@ -54,14 +54,14 @@ record Destination(
         catalog);
   }
 
-  /// Returns the id of the view that names the table; 0 if the statement does.
+  /// Returns the id of the view that references the table directly; 0 if the statement does.
   long innermost() {
     return views.isEmpty() ? 0 : views.getLast().relation().id();
   }
 
-  /// Lets names mean its columns.
+  /// Makes the relation's columns visible in a scope.
   ///
-  /// @param rows what the scope grows by: the table's columns, and any that have no name
+  /// @param rows the columns that are appended to the scope: the table's, and any unnamed ones
   void addTo(Scope scope, @Nullable String alias, RelationDescriptor rows) {
     String name = alias == null ? named.name() : alias;
     String schema = alias == null ? named.schema() : null;
@@ -77,7 +77,7 @@ record Destination(
     scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));
   }
 
-  /// Reports that the columns at some places are given values, in each view and in the table.
+  /// Reports writes to the columns at the given positions, for each view and for the table.
   void reportWrites(Command command, List<Integer> places) {
     places.forEach(catalog.columnUse(named, 0, command)::add);
     if (views.isEmpty()) {
@@ -99,7 +99,7 @@ record Destination(
     ordinals.forEach(catalog.columnUse(table, innermost(), command)::add);
   }
 
-  /// Returns those of the table's rows that the views show.
+  /// Filters the table's rows down to those that the views show.
   BoundQuery shown(BoundQuery all) {
     BoundQuery rows = all;
     for (View view : views.reversed()) {
@@ -113,7 +113,7 @@ record Destination(
     return rows;
   }
 
-  /// Returns the views as a change goes through them.
+  /// Returns the views that the statement writes through, with their check options.
   List<Target.View> passed() {
     List<Target.View> passed = new ArrayList<>();
     boolean cascades = false;
@@ -125,7 +125,7 @@ record Destination(
     return List.copyOf(passed);
   }
 
-  /// Returns the places of those of its columns that are columns of the table.
+  /// Returns the positions of the columns that map directly to table columns.
   BitSet plain() {
     BitSet plain = new BitSet();
     for (int i = 0; i < named.columns().size(); i++) {
@@ -134,7 +134,7 @@ record Destination(
     return plain;
   }
 
-  /// Returns the place of one of its columns.
+  /// Returns the position of a column in the named relation.
   int place(DataStatement.Target column) {
     List<RelationDescriptor.Column> all = named.columns();
     for (int i = 0; i < all.size(); i++) {
@@ -148,9 +148,9 @@ record Destination(
         column.at());
   }
 
-  /// Returns which of the table's columns that at a place is.
+  /// Returns the ordinal of the table column behind the column at a position.
   ///
-  /// @param verb what is done to it, for the error
+  /// @param verb the operation, for the error message
   int ordinal(int place, String verb) {
     if (columns == null) {
       return place;
@@ -165,7 +165,7 @@ record Destination(
         .withDetail("View columns that are not columns of their base relation are not updatable.");
   }
 
-  /// Returns one of the table's columns as the statement knows it.
+  /// Returns a table column as the named relation exposes it.
   RelationDescriptor.Column column(int ordinal) {
     for (int i = 0; columns != null && i < columns.size(); i++) {
       if (columns.get(i) instanceof BoundExpression.Column column && column.index() == ordinal) {
@@ -175,7 +175,7 @@ record Destination(
     return table.columns().get(ordinal);
   }
 
-  /// Returns the error for one of the table's columns that is given two values.
+  /// Returns the error for a table column that is assigned twice.
   SqlError assignedTwice(int ordinal) {
     return new SqlError(
         SqlState.SYNTAX_ERROR,

@@ -12,18 +12,18 @@ import java.util.IdentityHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the size that a statement has when all is written out. Views, `BETWEEN`, `IN` and the
-/// tables of a `WITH` repeat what they stand for; nested, a few lines are billions of parts.
+/// Limits the size of a statement after expansion. Views, `BETWEEN`, `IN` and common table
+/// expressions duplicate their operands, so a few nested lines can expand to billions of parts.
 ///
-/// A part is an expression, or a column of a relation. For one statement; not thread-safe.
+/// A part is an expression or a column of a relation. For one statement; not thread-safe.
 final class Expansion {
-  /// Parts that take memory, beyond one for each character of the text.
+  /// The limit on allocated parts, in addition to one for each character of the text.
   private static final long REPEATED_MAX = 250_000;
 
-  /// However long the text is: two for each word that a statement may have.
+  /// The absolute limit on allocated parts: two for each token that a statement may have.
   private static final long MADE_MAX = Runtime.getRuntime().maxMemory() / 512;
 
-  /// Parts that are shared, and take only time: nothing cancels a walk over them.
+  /// The limit on shared parts. They cost only time, but a traversal of them cannot be cancelled.
   private static final long SHARED_MAX = 2_000_000;
 
   private static final Position NOWHERE = new Position(0);
@@ -34,23 +34,23 @@ final class Expansion {
   private long made;
   private long shared;
 
-  /// Returns how many parts there are so far.
+  /// Returns the number of parts so far.
   long parts() {
     return made + shared;
   }
 
-  /// Counts parts that are made of some place of the text.
+  /// Counts parts that are allocated for a position in the text.
   ///
-  /// @throws SqlError 54001 if they are too many by now
+  /// @throws SqlError 54001 if the limit is exceeded
   void make(long parts, Position at) {
     characters = Math.max(characters, at.offset());
     made += parts;
     require(made <= Math.min(REPEATED_MAX + characters, MADE_MAX));
   }
 
-  /// Counts the parts of an expression that a name stands for, with those of its subqueries.
+  /// Counts the parts of an expression that replaces a name, including its subqueries.
   ///
-  /// @throws SqlError 54001 if they are too many by now
+  /// @throws SqlError 54001 if the limit is exceeded
   BoundExpression copied(BoundExpression expression) {
     if (expression instanceof BoundExpression.Subquery subquery) {
       copied(subquery.query());
@@ -62,7 +62,7 @@ final class Expansion {
     return expression;
   }
 
-  /// Counts the parts of a query that is written out once more.
+  /// Counts the parts of a query that is duplicated.
   void copied(BoundQuery query) {
     make(1, NOWHERE);
     for (BoundExpression expression : QueryParts.expressions(query)) {
@@ -72,7 +72,7 @@ final class Expansion {
     QueryParts.inputs(query).forEach(input -> copied(input.query()));
   }
 
-  /// Binds a table of a `WITH`; the tables that it reads count where it is read.
+  /// Binds a common table expression (CTE). The CTEs that it reads are counted wherever it is read.
   CommonTable.Definition define(@Nullable Boolean materialized, Supplier<BoundQuery> binding) {
     long sharedBefore = shared;
     long before = parts();
@@ -82,7 +82,7 @@ final class Expansion {
     return table;
   }
 
-  /// @throws SqlError 54001 if the parts are too many with this table's
+  /// @throws SqlError 54001 if this table's parts exceed the limit
   void read(CommonTable.Definition table) {
     shared += tables.getOrDefault(table, 0L);
     require(shared <= SHARED_MAX + made);

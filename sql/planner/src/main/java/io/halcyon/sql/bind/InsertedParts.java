@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// `INSERT INTO t (a[1], a[2:3], b)`: puts the values for parts of a column together, beginning
-/// with NULL.
+/// Binds `INSERT INTO t (a[1], a[2:3], b)`: assembles each column from the values of its elements
+/// or fields, starting from NULL.
 ///
-/// @param written the statement's list of columns and parts
+/// @param written the statement's column list
 record InsertedParts(List<DataStatement.Target> written, Destination named, PartAssignment parts) {
   static boolean areIn(DataStatement.Insert insert) {
     return Lists.any(insert.columns(), column -> !column.path().isEmpty());
   }
 
-  /// Returns the list with each column once that has parts in it.
+  /// Returns the column list with the entries for parts of a column collapsed into one.
   static List<DataStatement.Target> wholes(List<DataStatement.Target> written) {
     List<DataStatement.Target> wholes = new ArrayList<>();
     Set<String> parted = new HashSet<>();

@@ -13,7 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `FOR UPDATE` and its kin of one query: which of its `FROM` items they lock, and how. Immutable.
+/// The `FOR UPDATE`, `FOR SHARE` and related clauses of one query: which `FROM` items they lock,
+/// and how. Immutable.
 record LockingClauses(List<Query.Locking> clauses) {
 
   /// Returns how the rows of an item are locked; null if they are not.
@@ -27,16 +28,16 @@ record LockingClauses(List<Query.Locking> clauses) {
     return found;
   }
 
-  /// Of several clauses the strongest counts; `NOWAIT` goes before `SKIP LOCKED`, and that before
-  /// waiting.
+  /// Merges two clauses. The stronger lock wins; `NOWAIT` takes precedence over `SKIP LOCKED`, and
+  /// that over waiting.
   private static RowLock both(RowLock one, RowLock other) {
     LockStrength strength = Collections.max(List.of(one.strength(), other.strength()));
     boolean first = one.policy() == LockWait.NOWAIT || other.policy() == LockWait.WAIT;
     return new RowLock(strength, first ? one.policy() : other.policy(), false);
   }
 
-  /// Returns the query of an item, a subquery's or a view's, as one that locks all its own items if
-  /// the item is to be locked.
+  /// Pushes the clauses that apply to an item into its subquery or view query, so that they lock
+  /// all of that query's items.
   Query within(Query query, String item) {
     if (of(item) == null || query.body() instanceof Query.Values) {
       return query;
@@ -50,9 +51,9 @@ record LockingClauses(List<Query.Locking> clauses) {
     return new Query(query.at(), query.with(), query.body(), query.orderBy(), query.limit(), all);
   }
 
-  /// Refuses to be asked by name for rows that are not stored.
+  /// Throws if a clause names an item whose rows are not stored.
   ///
-  /// @param kind what the item is
+  /// @param kind the kind of item, for the error message
   void refuse(String item, String kind) {
     for (Query.Locking clause : clauses) {
       for (QualifiedName table : clause.tables()) {
@@ -70,7 +71,7 @@ record LockingClauses(List<Query.Locking> clauses) {
     return "FOR " + clause.strength().name().replace('_', ' ');
   }
 
-  /// Requires that there are the items which the clauses name.
+  /// Checks that every item named in a clause exists.
   void requireItemsOf(Scope scope) {
     for (Query.Locking clause : clauses) {
       for (QualifiedName table : clause.tables()) {

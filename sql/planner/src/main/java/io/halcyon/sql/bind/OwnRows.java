@@ -7,21 +7,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Tells whether a change looks at its own table. Stateless.
+/// Detects whether a DML statement reads its own target table. Stateless.
 public final class OwnRows {
   private OwnRows() {}
 
-  /// Returns whether a query within what a change sets or returns reads the table that is changed.
+  /// Returns whether a subquery in the statement's assignments, checks or `RETURNING` list reads
+  /// the target table.
   public static boolean areReadBy(BoundChange change) {
     return ScanSearch.any(change.computed(), ofTarget(change));
   }
 
-  /// Returns whether the rows that a change goes by come from the table that is changed.
+  /// Returns whether the statement's source query reads the target table.
   public static boolean areSourceOf(BoundChange change) {
     return ScanSearch.any(change.source(), ofTarget(change));
   }
 
-  /// Returns what tells the scans of the table that is changed.
+  /// Returns a predicate that matches scans of the target table.
   public static Predicate<BoundQuery.Scan> ofTarget(BoundChange change) {
     return scan -> mayShareRows(scan.relation(), change.target().relation());
   }

@@ -27,32 +27,33 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Binds queries: the entrance of the package. One binder binds one statement; not thread-safe.
+/// Binds queries; the entry point of the package. One binder binds one statement; not thread-safe.
 public final class QueryBinder {
   private final BindContext context;
   private CommonTables commonTables = CommonTables.NONE;
-  // Whether what is being bound stands within a statement, rather than being one.
+  // Whether the binder is below the top level of the statement.
   private boolean inside;
 
   QueryBinder(BindContext context) {
     this.context = context;
   }
 
-  /// A bound statement.
+  /// A bound query.
   ///
-  /// @param changes what its `WITH` changes, in the order of the text
+  /// @param changes the DML statements in its `WITH` clause, in textual order
   /// @param parameters the types of its parameters
   public record Bound(
       BoundQuery query, List<BoundQuery.Changed> changes, List<SqlType> parameters) {}
 
   /// Binds a query without parameters, as the simple protocol sends it.
   ///
-  /// @throws SqlError if it means nothing
+  /// @throws SqlError if the query is semantically invalid
   public static BoundQuery bind(Query query, Catalog catalog, SessionContext session) {
     return bind(query, catalog, session, (_, _) -> {});
   }
 
-  /// @param literals is told what those of its own text are read as
+  /// @param literals receives each literal in the query's own text and the constant that it is
+  ///     parsed as
   public static BoundQuery bind(
       Query query,
       Catalog catalog,
@@ -70,11 +71,12 @@ public final class QueryBinder {
     });
   }
 
-  /// Binds a query with parameters, and finds the types of those that are not declared.
+  /// Binds a query with parameters and infers the types of undeclared ones.
   ///
-  /// @param targets what changes within its `WITH` must know of a table; null if there may be none
-  /// @param declared types of the first parameters; `unknown` where they are to be found
-  /// @throws SqlError if it means nothing
+  /// @param targets describes a table as the target of DML in `WITH`; null if such DML is not
+  ///     allowed
+  /// @param declared the types of the first parameters; `unknown` where they must be inferred
+  /// @throws SqlError if the query is semantically invalid
   public static Bound prepare(
       Query query,
       Catalog catalog,
@@ -89,15 +91,15 @@ public final class QueryBinder {
     });
   }
 
-  /// Binds a query inside of another, or the outermost.
+  /// Binds a nested or top-level query.
   BoundQuery query(Query query, @Nullable Scope outer) {
     return with(query.with(), outer, () -> body(query, outer));
   }
 
-  /// Binds the query of an `INSERT`, or a side of a set operation.
+  /// Binds the query of an `INSERT`, or one input of a set operation.
   ///
-  /// @param unknowns what becomes of literals and parameters in its select list whose type nothing
-  ///   else says; where there is `DISTINCT` or a set operation, they are text
+  /// @param unknowns assigns types to untyped literals and parameters in the select list; with
+  ///     `DISTINCT` or a set operation they are text
   BoundQuery typed(Query query, @Nullable Scope outer, SelectBinder.Unknowns unknowns) {
     return with(
         query.with(),
@@ -109,7 +111,7 @@ public final class QueryBinder {
                 : body(query, outer));
   }
 
-  /// Binds something within which the tables of a `WITH` are known.
+  /// Runs `body` with the common table expressions of a `WITH` clause in scope.
   <T> T with(Query.@Nullable With with, @Nullable Scope outer, Supplier<T> body) {
     CommonTables before = commonTables;
     boolean outermost = !inside;
@@ -125,7 +127,7 @@ public final class QueryBinder {
     }
   }
 
-  /// Binds something within which other tables are known.
+  /// Runs `body` with the given common table expressions in scope instead of the current ones.
   <T> T knowing(CommonTables tables, Supplier<T> body) {
     CommonTables before = commonTables;
     try {
@@ -136,7 +138,7 @@ public final class QueryBinder {
     }
   }
 
-  /// Binds something that stands in a construct where no recursive query may refer to itself.
+  /// Runs `body` inside a construct in which a recursive query may not refer to itself.
   <T> T enclosed(CommonTables.Enclosure construct, Supplier<T> body) {
     return knowing(commonTables.within(construct), body);
   }
@@ -178,12 +180,12 @@ public final class QueryBinder {
         List.of());
   }
 
-  /// Returns the table of a `WITH` that a name means; null if none does.
+  /// Returns the common table expression with this name, or null.
   @Nullable BoundQuery commonTable(String name, Position at, Scope scope) {
     return commonTables.find(name, at, scope);
   }
 
-  /// Binds a view's query in its place: it knows nothing of what surrounds it.
+  /// Inlines a view's query. Names of the enclosing query are not visible in it.
   BoundQuery view(long id, Query definition, List<OutputColumn> columns) {
     BoundQuery bound = withinView(id, () -> query(definition, null));
     List<BoundExpression> expressions = new ArrayList<>();
@@ -209,7 +211,7 @@ public final class QueryBinder {
     return bound;
   }
 
-  /// Puts `ORDER BY` and `LIMIT` on rows whose columns alone may be named.
+  /// Applies `ORDER BY` and `LIMIT` where only output columns may be referenced.
   BoundQuery ordered(Query query, BoundQuery rows, @Nullable Scope outer) {
     if (!query.locking().isEmpty()) {
       throw new SqlError(
@@ -260,7 +262,7 @@ public final class QueryBinder {
         written.at(), column.type(), column.modifier(), 0, index, "", column.name());
   }
 
-  /// Binds the rows of `VALUES` and brings each column to a common type.
+  /// Binds the rows of `VALUES` and converts each column to a common type.
   private BoundQuery rows(Query.Values values, Scope scope) {
     ExpressionBinder expressions = new ExpressionBinder(context, scope, Clause.VALUES, this);
     List<List<BoundExpression>> rows = new ArrayList<>();
@@ -295,7 +297,7 @@ public final class QueryBinder {
     return new BoundQuery.Rows(List.copyOf(columns), List.copyOf(converted));
   }
 
-  /// Puts `LIMIT` and `OFFSET` on rows.
+  /// Applies `LIMIT` and `OFFSET`.
   BoundQuery limit(BoundQuery input, Query.Limit limit, Scope scope) {
     @Nullable BoundExpression count = bound(limit.count(), Clause.LIMIT, scope);
     @Nullable BoundExpression offset = bound(limit.offset(), Clause.OFFSET, scope);
@@ -311,7 +313,7 @@ public final class QueryBinder {
     }
     BoundExpression bound = new ExpressionBinder(context, scope, clause, this).bind(expression);
     if (bound instanceof BoundExpression.Constant(var at, _, _, Integer rows)) {
-      // A constant still, so that the planner knows how many rows there may be.
+      // Keep it a constant, so that the planner knows the row limit.
       return new BoundExpression.Constant(at, Types.INT8, -1, rows.longValue());
     }
     BoundExpression converted = context.coercion.assignable(bound, Types.INT8, clause.words());
@@ -352,7 +354,8 @@ public final class QueryBinder {
         at, Types.BOOL, -1, BoundExpression.Subquery.SubqueryKind.EXISTS, subquery(query, scope));
   }
 
-  /// @param list whether arrays stay what they are, rather than become parts of one array
+  /// @param list whether array values stay separate elements, rather than forming a
+  ///     multidimensional array
   BoundExpression.Subquery array(Query query, Scope scope, boolean list, Position at) {
     BoundQuery bound = subquery(query, scope);
     OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Which functions the calls and operators of one text mean, by their places in it. Views that it
-/// reads are left out.
+/// The functions that the calls and operators of one SQL text resolve to, by position. Calls inside
+/// the views that it reads are excluded.
 public final class Resolutions {
   private final Map<Integer, List<Function>> byOffset = new HashMap<>();
 
@@ -34,8 +34,8 @@ public final class Resolutions {
     try {
       var _ = binding.get();
     } catch (SqlError meansNothingToThisReader) {
-      // As when it names a relation off his path. Its text must still be shown, or nothing could
-      // be dumped: what has been resolved so far counts.
+      // For example, the text names a relation outside the reader's search path. It must still be
+      // displayed, or nothing could be dumped, so return what has been resolved so far.
       return found;
     }
     return found;
@@ -45,17 +45,18 @@ public final class Resolutions {
     byOffset.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(function);
   }
 
-  /// Returns the extension that has all that is called at a place; null if there is none.
+  /// Returns the extension that provides all functions called at a position, or null.
   public @Nullable Extension extensionAt(Position at) {
     List<Function> called = byOffset.getOrDefault(at.offset(), List.of());
-    // What ESCAPE and SIMILAR TO make of a pattern is called at the place of their operator.
+    // The pattern conversions of ESCAPE and SIMILAR TO are recorded at the position of their
+    // operator.
     List<Function> own = Lists.filter(called, each -> !each.name().endsWith("_escape"));
     return own.isEmpty() || Lists.any(own, each -> Extension.of(each) == null)
         ? null
         : Extension.of(own.getFirst());
   }
 
-  /// Returns the ids of the users' functions that are called.
+  /// Returns the ids of the user-defined functions that are called.
   public List<Integer> userFunctions() {
     return byOffset.values().stream()
         .flatMap(List::stream)
@@ -65,7 +66,7 @@ public final class Resolutions {
         .toList();
   }
 
-  /// Returns whether anything of an extension is called.
+  /// Returns whether any function of an extension is called.
   public boolean uses(Extension extension) {
     return byOffset.values().stream()
         .flatMap(List::stream)

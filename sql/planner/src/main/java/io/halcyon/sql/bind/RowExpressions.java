@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Binds expressions over the columns of one table that stand in no query: defaults, checks,
-/// generated columns, parts of indexes. Not thread-safe.
+/// Binds expressions over the columns of one table outside any query: defaults, checks, generated
+/// columns and index expressions. Not thread-safe.
 public final class RowExpressions {
   private final BindContext context;
   private final Scope scope;
   private final QueryBinder queries;
   private final Clause clause;
 
-  /// @param clause where the expressions stand, for messages
+  /// @param clause the clause that contains the expressions, for error messages
   private RowExpressions(BindContext context, Scope scope, Clause clause) {
     this.context = context;
     this.scope = scope;
@@ -36,10 +36,9 @@ public final class RowExpressions {
     this.clause = clause;
   }
 
-  /// Returns the binder of expressions that may name the columns of a table; all of them, in their
-  /// order, are the input.
+  /// Returns a binder whose input is all columns of a table, in order.
   ///
-  /// @param relation null if no columns may be named
+  /// @param relation null if no columns may be referenced
   public static RowExpressions over(
       Catalog catalog, SessionContext session, @Nullable RelationDescriptor relation) {
     Scope scope = new Scope(null);
@@ -50,7 +49,7 @@ public final class RowExpressions {
         new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);
   }
 
-  /// Returns the binder of expressions that give a column of a table its values of another type.
+  /// Returns a binder for the `USING` expression that converts a column to another type.
   public static RowExpressions transforming(
       Catalog catalog, SessionContext session, RelationDescriptor relation) {
     Scope scope = new Scope(null);
@@ -59,7 +58,7 @@ public final class RowExpressions {
         new BindContext(catalog, session, List.of(), true), scope, Clause.TRANSFORM);
   }
 
-  /// Returns the binder of the conditions of a table's policies.
+  /// Returns a binder for the predicates of a table's policies.
   public static RowExpressions ofPolicy(
       Catalog catalog, SessionContext session, RelationDescriptor table) {
     return ofPolicy(new BindContext(catalog, session, List.of(), true), table);
@@ -71,8 +70,8 @@ public final class RowExpressions {
     return new RowExpressions(context, scope, Clause.POLICY);
   }
 
-  /// Returns the binder of the conditions of a table's triggers: its input is all columns of the
-  /// `old` row, then those of the `new` one.
+  /// Returns a binder for the conditions of a table's triggers. Its input is all columns of the
+  /// `old` row, then those of the `new` row.
   public RowExpressions ofTriggers(RelationDescriptor relation) {
     Scope both = new Scope(null);
     both.add("old", null, relation.outputs());
@@ -80,18 +79,18 @@ public final class RowExpressions {
     return new RowExpressions(context, both, clause);
   }
 
-  /// Binds a value and converts it as it is when it is stored; null if it cannot be.
+  /// Binds a value and applies an assignment cast; returns null if there is no such cast.
   public @Nullable BoundExpression convertible(Expression expression, SqlType type, int modifier) {
     BoundExpression bound = new ExpressionBinder(context, scope, clause, queries).bind(expression);
     return context.coercion.toTarget(bound, type, modifier, Cast.Context.ASSIGNMENT, bound.at());
   }
 
-  /// Has somebody told of each literal what it is read as.
+  /// Registers a listener that receives each literal's text and the constant that it is parsed as.
   public void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
     context.coercion.onLiteral(listener);
   }
 
-  /// Returns what the calls and operators of an expression mean.
+  /// Returns the functions that the calls and operators of an expression resolve to.
   public Resolutions resolutions(Expression expression) {
     return Resolutions.of(context, () -> bind(expression));
   }
@@ -109,13 +108,13 @@ public final class RowExpressions {
     return condition(expression, "CHECK");
   }
 
-  /// @param construct what messages call it
+  /// @param construct the name of the construct, for error messages
   public BoundExpression condition(Expression expression, String construct) {
     return new ExpressionBinder(context, scope, clause, queries).condition(expression, construct);
   }
 
-  /// Binds the conditions of the domain that a type is declared as, if it is: over rows that are
-  /// nothing but the value.
+  /// Binds the checks of a type's domain, if it has one. Their input row consists of the value
+  /// alone.
   public List<BoundExpression> conditions(SqlType type) {
     return conditions(type, context.catalog, context.session);
   }
@@ -135,7 +134,7 @@ public final class RowExpressions {
         .toList();
   }
 
-  /// Returns the binder of conditions of a domain.
+  /// Returns a binder for the checks of a domain.
   public static RowExpressions ofValue(
       SqlType type, int modifier, Catalog catalog, SessionContext session) {
     Scope scope = new Scope(null);
@@ -146,7 +145,7 @@ public final class RowExpressions {
         new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);
   }
 
-  /// Binds a value for a column, converted as it is when it is stored.
+  /// Binds a value for a column and applies an assignment cast.
   public BoundExpression assigned(
       Expression expression, String column, SqlType type, int modifier) {
     return assigned(
@@ -157,12 +156,12 @@ public final class RowExpressions {
         context.coercion);
   }
 
-  /// Returns a value made to fit a modifier of its type, as it is when it is stored.
+  /// Coerces a value to a modifier of its type, as an assignment does.
   public static BoundExpression fitted(BoundExpression value, SqlType type, int modifier) {
     return new CastTarget(type, modifier, false, value.at()).sized(value);
   }
 
-  /// Returns a value converted as it is when it is stored, to a type to which there is a way.
+  /// Applies an assignment cast, which must exist.
   public static BoundExpression converted(
       BoundExpression value, SqlType type, SessionContext session) {
     Coercion coercion =
@@ -170,7 +169,7 @@ public final class RowExpressions {
     return coercion.assignable(value, type.declaredAs(null), "a field");
   }
 
-  /// Converts a value as it is when it is stored in a column.
+  /// Applies the assignment cast for storing a value in a column.
   static BoundExpression assigned(
       BoundExpression value, String column, SqlType type, int modifier, Coercion coercion) {
     Position at = value.at();

@@ -52,7 +52,7 @@ final class SelectBinder {
     this.windows = new WindowBinder(context, scope, queries, select.windows());
   }
 
-  /// What becomes of literals and parameters in the select list whose type nothing else says.
+  /// Assigns types to the untyped literals and parameters of the select list.
   interface Unknowns {
     BoundExpression typed(int column, BoundExpression unknown);
   }
@@ -112,12 +112,12 @@ final class SelectBinder {
   /// Rows, and the select list as expressions over them.
   private record Step(BoundQuery rows, List<BoundExpression> columns) {}
 
-  /// What a query makes of each row of its input.
+  /// The expressions that a query evaluates for each input row.
   ///
-  /// @param columns its select list, and behind it what it orders by
+  /// @param columns the select list, followed by the sort keys
   record Parts(List<BoundExpression> columns, @Nullable BoundExpression condition) {}
 
-  /// Binds a query without groups over what the scope has already, not over its `FROM`.
+  /// Binds an ungrouped query against the existing scope, ignoring its `FROM` clause.
   Parts parts(Query query, Query.Select select) {
     SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
     order(query.orderBy(), list).forEach(item -> list.place(item.value()));
@@ -128,7 +128,7 @@ final class SelectBinder {
         where == null ? null : expressions(Clause.WHERE).condition(where, "WHERE"));
   }
 
-  /// Makes a key a column of the list, and adds it to the keys by column unless it is there.
+  /// Adds a sort key to the select list, and to `keys` unless its column is already there.
   private static void place(Ordering item, SelectList list, Map<Integer, SortKey> keys) {
     BoundExpression value = item.value();
     SortKey key = item.key();
@@ -146,8 +146,8 @@ final class SelectBinder {
     keys.putIfAbsent(index, new SortKey(sorted, key.descending(), key.nullsFirst()));
   }
 
-  /// Returns the columns of `DISTINCT ON`, and adds them to the sort keys: rows that are equal in
-  /// them must follow each other.
+  /// Returns the columns of `DISTINCT ON` and adds them to the sort keys, because equal rows must
+  /// be adjacent.
   private static List<Integer> distinctOn(
       List<BoundExpression> on,
       List<Expression> written,
@@ -185,7 +185,7 @@ final class SelectBinder {
 
   /// An item of `ORDER BY`.
   ///
-  /// @param key sorts by `value`, in another collation if the item's operator says so
+  /// @param key sorts by `value`, in another collation if the item's operator requires it
   private record Ordering(BoundExpression value, SortKey key) {}
 
   private List<Ordering> order(List<SortItem> items, SelectList list) {
@@ -197,8 +197,8 @@ final class SelectBinder {
     return order;
   }
 
-  /// Returns what a key of `ORDER BY`, `GROUP BY` or `DISTINCT ON` means: an output column by name
-  /// or number, or an expression. In `GROUP BY` an input column hides an output column of its name.
+  /// Resolves a key of `ORDER BY`, `GROUP BY` or `DISTINCT ON`: an output column by name or number,
+  /// or an expression. In `GROUP BY` an input column hides an output column of the same name.
   private BoundExpression key(Expression written, Clause clause, SelectList list) {
     BoundExpression input =
         clause == Clause.GROUP_BY
@@ -212,7 +212,7 @@ final class SelectBinder {
     return output == null ? expressions(clause).bind(written) : output;
   }
 
-  /// A literal that is a key is text, also as a column.
+  /// An untyped literal that is used as a key becomes text, in the select list too.
   private BoundExpression typed(BoundExpression key, SelectList list) {
     if (!key.type().equals(Types.UNKNOWN)) {
       return key;
@@ -270,7 +270,7 @@ final class SelectBinder {
     if (readsRecursion(from)) {
       all.forEach(SelectBinder::refuseInRecursion);
     }
-    // Functions that return sets are called before rows are grouped by what they give.
+    // Set-returning functions are evaluated before rows are grouped by their results.
     SetCalls ofKeys = new SetCalls(input.rows());
     List<GroupingSetBinder.Key> keys = groups == null ? List.of() : groups.keys();
     List<BoundExpression> called = ofKeys.call(Lists.map(keys, GroupingSetBinder.Key::expression));
@@ -314,9 +314,9 @@ final class SelectBinder {
     }
   }
 
-  /// Computes the window functions of the list behind the columns of the rows.
+  /// Computes the select list's window functions as columns appended to the input rows.
   private static Step windowed(Step grouped) {
-    // Functions that return sets are called before rows are partitioned or ordered by them.
+    // Set-returning functions are evaluated before rows are partitioned or ordered by them.
     SetCalls ofKeys = new SetCalls(grouped.rows());
     List<BoundExpression> keys = new ArrayList<>();
     grouped.columns().forEach(column -> setsInWindows(column, keys));

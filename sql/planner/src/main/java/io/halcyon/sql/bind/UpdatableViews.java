@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the table under a view, if each of the view's rows is one of that table's (PostgreSQL's
-/// manual, `CREATE VIEW`, "Updatable Views"). For one statement; not thread-safe.
+/// Finds the base table of an automatically updatable view (PostgreSQL's manual, `CREATE VIEW`,
+/// "Updatable Views"). For one statement; not thread-safe.
 public final class UpdatableViews {
   private static final String NOT_ONE_TABLE = "that do not select from a single table or view";
   private static final String NO_COLUMNS = "that have no updatable columns";
@@ -31,28 +31,29 @@ public final class UpdatableViews {
   private final QueryBinder queries;
   private final @Nullable Command command;
 
-  /// What is found under a relation.
+  /// The result of looking for a relation's base table.
   private sealed interface Finding {}
 
   private record Found(Destination destination) implements Finding {}
 
-  /// @param view which is in the way
-  /// @param kind of views that it is one of
+  /// @param view the view that is not updatable
+  /// @param kind the reason, as a phrase that follows "Views"
   private record Refusal(RelationDescriptor view, String kind) implements Finding {
     String reason() {
       return "Views %s are not automatically updatable.".formatted(kind);
     }
   }
 
-  /// @param command a view that has triggers for it counts as a table; null if none does
+  /// @param command a view with `INSTEAD OF` triggers for this command counts as a table; null if
+  ///     no view does
   UpdatableViews(BindContext context, QueryBinder queries, @Nullable Command command) {
     this.command = command;
     this.context = context;
     this.queries = queries;
   }
 
-  /// Returns the places of the columns that can be given values; null if not even rows can be
-  /// deleted.
+  /// Returns the positions of the updatable columns; null if the relation does not even support
+  /// `DELETE`.
   public static @Nullable BitSet columns(
       RelationDescriptor relation, Catalog catalog, SessionContext session) {
     return find(relation, catalog, session) instanceof Found(Destination found)
@@ -60,8 +61,8 @@ public final class UpdatableViews {
         : null;
   }
 
-  /// Returns a sentence that says why a view cannot have a `CHECK OPTION`; null if it can. The
-  /// views under it may be replaced later, so they do not count.
+  /// Returns the reason why a view cannot have a `CHECK OPTION`; null if it can. Underlying views
+  /// are ignored, because they may be replaced later.
   public static @Nullable String unfitForChecks(
       RelationDescriptor view, Catalog catalog, SessionContext session) {
     return switch (find(view, catalog, session)) {
@@ -80,16 +81,16 @@ public final class UpdatableViews {
       if (!e.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX)) {
         throw e;
       }
-      // One such view must not keep everybody from reading the catalog.
+      // One such view must not make the catalog unreadable for all users.
       return new Refusal(relation, "that are too large when expanded");
     }
   }
 
-  /// Returns a view as what a statement changes.
+  /// Resolves a view as the target of a DML statement.
   ///
-  /// @param verb what the statement does, for the error
-  /// @param assigns whether it gives values to columns
-  /// @throws SqlError 55000 if it cannot be
+  /// @param verb the operation, for the error message
+  /// @param assigns whether the statement assigns to columns
+  /// @throws SqlError 55000 if the view is not updatable
   Destination require(RelationDescriptor view, String verb, boolean assigns) {
     Finding finding = find(view);
     if (finding instanceof Found(Destination found) && !(assigns && found.plain().isEmpty())) {
@@ -195,7 +196,7 @@ public final class UpdatableViews {
       scope.addTable(name, schema, columns, base.id());
       scope.storedValuesAt(columns.size());
     } else {
-      // Nothing comes behind it.
+      // The width does not matter, because no other item follows in this scope.
       scope.addComputed(name, schema, columns, computed, 0);
     }
     return scope;

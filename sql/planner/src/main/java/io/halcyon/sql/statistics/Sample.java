@@ -19,25 +19,26 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A random sample of a table's rows, of bounded size, taken while all of them pass by (Vitter,
-/// *Random Sampling with a Reservoir*, 1985, algorithm R), and what it says of the columns. Owned
-/// by one thread.
+/// A bounded random sample of a table's rows, taken in one pass, from which column statistics are
+/// computed. Owned by one thread.
+///
+/// Algorithm: R in Vitter, *Random Sampling with a Reservoir*, 1985.
 public final class Sample {
-  /// As many as PostgreSQL takes: 300 for each of 100 ranges of the histogram (Chaudhuri et al.,
+  /// PostgreSQL's sample size: 300 rows for each of 100 histogram buckets (Chaudhuri et al.,
   /// *Random sampling for histogram construction: how much is enough?*, 1998).
   public static final int ROWS_MAX = 30_000;
 
   private static final int VALUES_MAX = 100;
-  // Longer ones would cost more than they tell.
+  // Longer values are left out of the statistics, because they cost more than they help.
   private static final int CHARS_MAX = 256;
 
-  /// A value that takes more is not kept, and counts as unlike all others, as in PostgreSQL.
+  /// A larger value is not retained and counts as distinct from all others, as in PostgreSQL.
   private static final int VALUE_BYTES_MAX = 2_048;
 
-  /// Stands for such a one.
+  /// The placeholder for a value larger than {@link #VALUE_BYTES_MAX}.
   private static final Object WIDE = new Object();
 
-  /// Fewer rows are kept if they would take more: tables are analyzed without anybody asking.
+  /// The sample shrinks to stay within this size, because tables are analyzed automatically.
   private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
 
   private final RandomGenerator random;
@@ -50,7 +51,7 @@ public final class Sample {
     this.random = random;
   }
 
-  /// Takes rows in.
+  /// Offers a batch of rows to the sample.
   public void add(Batch batch) {
     for (int row = 0; row < batch.size(); row++) {
       seen++;
@@ -63,7 +64,7 @@ public final class Sample {
         }
       }
       while (bytes > BYTES_MAX && rows.size() > 1) {
-        // What is left of a random sample is one.
+        // Evicting a random row leaves a random sample.
         Collections.swap(rows, random.nextInt(rows.size()), rows.size() - 1);
         bytes -= Footprint.of(rows.removeLast());
         rowsMax = rows.size();
@@ -77,19 +78,19 @@ public final class Sample {
     return row;
   }
 
-  /// Says that the rows that have passed were themselves a random sample of so many.
+  /// Declares that the added rows were themselves a random sample of `population` rows.
   public void drawnFrom(long population) {
     seen = population;
   }
 
-  /// Returns how many rows it stands for.
+  /// Returns the number of rows that the sample represents.
   public long seen() {
     return seen;
   }
 
-  /// Returns what the sample says of a column.
+  /// Computes the statistics of a column.
   ///
-  /// @param index among the columns of the rows
+  /// @param index the column's position in the sampled rows
   public ColumnStatistics column(int index, RelationDescriptor.Column column) {
     SqlType type = column.type();
     List<Object> values = new ArrayList<>();
@@ -125,7 +126,7 @@ public final class Sample {
         histogram(values, runs, common, type));
   }
 
-  /// Equal values that follow one another.
+  /// A run of equal values in the sorted sample.
   private record Run(int start, int length) {}
 
   private static List<Run> runs(List<Object> sorted, Comparator<Object> order) {
@@ -140,7 +141,8 @@ public final class Sample {
     return runs;
   }
 
-  /// Haas and Stokes, *Estimating the number of classes in a finite population*, 1998: Duj1.
+  /// Estimates the number of distinct values by Duj1 (Haas and Stokes, *Estimating the number of
+  /// classes in a finite population*, 1998).
   ///
   /// @param wide how many of the sampled values are in no run
   private static double distinct(List<Run> runs, int wide, int sampled, double all) {
@@ -153,8 +155,8 @@ public final class Sample {
     return Math.clamp(estimate, different, Math.max(different, all));
   }
 
-  /// Returns the values that stand out: all, if they are few, else those with more than their
-  /// share.
+  /// Returns the most common values: all repeated values if there are few, otherwise those more
+  /// frequent than average.
   private static List<Run> common(List<Run> runs, int sampled, double distinct) {
     boolean all = runs.size() <= VALUES_MAX && distinct <= runs.size();
     double least = all ? 2 : Math.max(2, 1.25 * sampled / Math.max(1, distinct));

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// A join computes what it compares for all rows of a side beforehand. That may fail for rows which
-/// an earlier condition leaves out, as in `l.kind = 'user' AND r.id = l.reference::int`; so it is
-/// put into a `CASE`. Stateless.
+/// Wraps join key expressions that can fail in a `CASE`. A join evaluates its keys for all rows of
+/// an input in advance. That can fail for rows that an earlier predicate excludes, as in `l.kind =
+/// 'user' AND r.id = l.reference::int`. Stateless.
 public final class Guards {
   private Guards() {}
 
-  /// Returns the conditions of a join, with what those compute of one side that compare both made
-  /// to depend on the conditions about that side alone: those before them, and those that cannot
-  /// fail.
+  /// Returns the predicates of a join with guards added. In a predicate that compares both inputs,
+  /// each operand is guarded by the predicates on its input alone: those that precede it, and those
+  /// that cannot fail.
   public static List<BoundExpression> around(List<BoundExpression> on, int leftWidth) {
     return around(on, List.of(), leftWidth);
   }

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Groups of the rows of one table, said over the table's own columns: so whoever reads the table
-/// can group by itself.
+/// An aggregation over one table, expressed in the table's own columns so that it can be pushed
+/// down into the scan.
 ///
-/// @param conditions on the rows
+/// @param conditions the predicates on the rows
 record GroupedScan(
     BoundQuery.Scan scan,
     List<BoundExpression> conditions,
     List<BoundExpression> keys,
     List<BoundExpression.Aggregate> aggregates) {
-  /// Returns what is the same as a group; null if its rows are not those of one table, or must be
-  /// kept.
+  /// Returns the equivalent of an aggregation; null if its input is not a single table, or its rows
+  /// must be retained.
   static @Nullable GroupedScan of(BoundQuery.Group group) {
     if (!GroupStates.streams(group)) {
       return null;
@@ -61,7 +61,7 @@ record GroupedScan(
         : null;
   }
 
-  /// Says expressions over a projection's columns over those of its input.
+  /// Rewrites expressions over a projection's output as expressions over its input.
   private static List<BoundExpression> over(
       BoundQuery.Project project, List<BoundExpression> expressions) {
     return expressions.stream()
@@ -69,7 +69,7 @@ record GroupedScan(
         .toList();
   }
 
-  /// Returns the table's columns that are looked at.
+  /// Returns the table columns that the keys and aggregates reference.
   BitSet needed() {
     BitSet needed = new BitSet();
     keys.forEach(key -> Conjuncts.columns(key, needed));

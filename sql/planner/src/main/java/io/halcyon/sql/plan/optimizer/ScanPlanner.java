@@ -39,7 +39,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
       return whole;
     }
     for (int i = 0; i < predicates.size(); i++) {
-      // A subquery might fail where the operands before it have decided.
+      // A subquery might fail for rows that earlier operands have already decided.
       if (predicates.get(i) instanceof BoundExpression.Or or
           && or.operands().size() <= UNION_SCANS_MAX
           && !hasSubquery(or)
@@ -55,7 +55,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     return whole;
   }
 
-  /// A row that is locked may have passed from one operand to another meanwhile.
+  /// While a scan waits for a lock, the row may change to match another operand.
   private boolean maySplit(BoundExpression.Or or) {
     int readingRows = or.operands().size() - gates(or).size();
     return scan.lock() == null ? readingRows > 0 : readingRows == 1;
@@ -67,8 +67,8 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     return Lists.filter(or.operands(), PredicateSimplifier::isRowIndependent);
   }
 
-  /// Returns a scan for each operand, which excludes the rows of those before it; null unless that
-  /// reads much less.
+  /// Returns a union with one scan for each operand, which excludes the rows of earlier operands;
+  /// null unless that reads much less.
   private @Nullable PhysicalPlan union(
       BoundExpression.Or or,
       List<BoundExpression> others,
@@ -144,7 +144,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
       bounds = List.of();
     }
     boolean sorted = selector.delivers(path);
-    // A derived predicate that bounds no key would be checked in vain.
+    // A derived predicate that bounds no key is redundant, so it is dropped.
     TableAccess access =
         new TableAccess(
             table,
@@ -164,7 +164,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             bounds,
             sorted ? null : required.ranking(),
             sorted ? fallback(all, paths, required) : null);
-    // The path has counted an OR and what was derived from it as independent.
+    // The path's estimate treated an OR and the predicates derived from it as independent.
     boolean countedTwice =
         nearest == null
             && !derived.isEmpty()

@@ -12,8 +12,8 @@ import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
-/// Pushes predicates into both inputs of `UNION`, `INTERSECT` and `EXCEPT`. One that can fail stays
-/// above the last two, which remove rows.
+/// Pushes predicates into both inputs of `UNION`, `INTERSECT` and `EXCEPT`. A predicate that can
+/// fail stays above the last two, which remove rows.
 ///
 /// ```
 /// Filter[p](Union(a, b))  =>  Union(Filter[p](a), Filter[p](b))
@@ -32,7 +32,7 @@ final class PushFilterThroughSetOperation implements Rule {
         : null;
   }
 
-  /// A condition that tells equal values apart, such as 1.0 and 1.00, could take away the row that
+  /// A predicate that distinguishes equal values, such as 1.0 and 1.00, could remove the row that
   /// is to be subtracted.
   private static boolean goesBelow(BoundExpression condition, BoundQuery.SetOperation set) {
     return Conjuncts.movable(condition)
