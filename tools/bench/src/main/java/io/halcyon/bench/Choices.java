@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Options with a few named values, in any case, whichever command these are mounted in.
+/// Case-insensitive converters for enum options, which work in any parent command.
 final class Choices {
   private Choices() {}
 

@@ -4,13 +4,14 @@ import io.halcyon.rpc.tls.Tls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Options that say how connections with routers are protected. Whoever mounts {@link BenchCommand}
-/// has them for its other commands, and lends them as a picocli mixin.
+/// The TLS options for connections to routers. The command that mounts {@link BenchCommand} already
+/// has them for its other subcommands, and supplies them as a picocli mixin.
 public interface Protection {
-  /// Returns the protection; null if none is asked for.
+  /// Returns the TLS configuration; null if TLS is not requested.
   @Nullable Tls open();
 
-  /// Returns what a command's options ask for; null if nothing, or if it has none of them.
+  /// Returns the TLS configuration of a command; null if TLS is not requested or the command has no
+  /// such options.
   static @Nullable Tls of(CommandSpec command) {
     for (CommandSpec mixin : command.mixins().values()) {
       if (mixin.userObject() instanceof Protection options) {

@@ -6,7 +6,7 @@ import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.Partition;
 import java.util.List;
 
-/// A way in which a node stops answering.
+/// A way in which a node stops responding.
 enum Silence {
   FROZEN("frozen"),
   CUT_OFF("cut off"),

@@ -17,7 +17,7 @@ public final class LoadRun {
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
   private static final long SECOND = 1_000_000_000L;
 
-  /// What all clients of a run share.
+  /// The state that all clients of a run share.
   record Shared(KvTarget target, Records records, Measurements measurements, LoadConfig config) {}
 
   private final String system;
@@ -81,9 +81,9 @@ public final class LoadRun {
     this.progress = progress;
   }
 
-  /// Runs to the end, on the calling thread and those of the target.
+  /// Runs the measurement on the calling thread and those of the target.
   ///
-  /// @throws InterruptedException if the thread is interrupted; operations may still be under way
+  /// @throws InterruptedException if the thread is interrupted; operations may still be in flight
   public LoadResult run() throws InterruptedException {
     Measurements measurements = new Measurements(config.workload());
     Loop loop = loops.apply(measurements);

@@ -3,11 +3,11 @@ package io.halcyon.bench.load;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
-/// One client, which has at most one operation under way: a state machine driven by completions, so
-/// that thousands of clients need no threads.
+/// One client, which has at most one operation in flight. It is a state machine driven by
+/// completions, so that thousands of clients need no threads.
 ///
-/// States: idle -begin-> operation sent -completed-> idle; a read-modify-write has its get and then
-/// its put under way. Its turns may run on different threads, one after the other.
+/// States: idle -begin-> operation sent -completed-> idle; a read-modify-write has first its get
+/// and then its put in flight. Its steps may run on different threads, one after the other.
 final class LogicalClient implements LoadClient, KvTarget.Completion {
   private final int number;
   private final KvTarget target;

@@ -6,8 +6,8 @@ import java.time.Duration;
 sealed interface Loop permits ClosedLoop, OpenLoop {
   void start();
 
-  /// Begins no more operations, and waits for those under way.
+  /// Stops starting operations, and waits for those in flight.
   ///
-  /// @return how many were still under way at the limit
+  /// @return how many were still in flight when the limit expired
   int stop(Duration limit) throws InterruptedException;
 }

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 /// Operations begin at a fixed rate. When all clients are busy the next operation waits, and its
 /// latency counts from when it should have begun: no coordinated omission.
 final class OpenLoop implements Loop, LoadClient.Turn {
-  /// With so many under way a millisecond is lost in their latency, and waking up for each
-  /// operation would take the processor from those who answer them.
+  /// With this many operations in flight, a millisecond is negligible in their latency, and waking
+  /// up for each one would take CPU time from the servers.
   private static final int MANY = 1_000;
 
   private static final long NAP_NANOS = 1_000_000;

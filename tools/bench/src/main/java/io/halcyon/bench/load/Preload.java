@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the records that a run needs, with a bounded number of writes under way.
+/// Writes the records that a run needs, with a bounded number of writes in flight.
 public final class Preload {
   private static final int UNDER_WAY_MAX = 256;
   private static final Duration STUCK_AFTER = Duration.ofMinutes(1);
@@ -34,10 +34,10 @@ public final class Preload {
     this.records = new Records(count, valueBytes, KeyDistribution.UNIFORM);
   }
 
-  /// Returns when all records are written; failed writes are tried again.
+  /// Returns when all records are written; failed writes are retried.
   ///
-  /// @throws IllegalStateException if more writes fail than there are records, all that are under
-  ///   way at a time do, or none ends for long
+  /// @throws IllegalStateException if more writes fail than there are records, a whole window of
+  ///     in-flight writes fails in a row, or no write completes for a long time
   public void run() throws InterruptedException {
     long begin = System.nanoTime();
     long report = begin;

@@ -42,7 +42,7 @@ final class Records {
     return key;
   }
 
-  /// Returns the number of a record that exists, or that an insert under way will make.
+  /// Returns the number of a record that exists, or that an in-flight insert will create.
   long choose(RandomGenerator random) {
     return switch (distribution) {
       case UNIFORM -> random.nextLong(initial);

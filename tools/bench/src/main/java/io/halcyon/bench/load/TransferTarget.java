@@ -4,9 +4,9 @@ package io.halcyon.bench.load;
 ///
 /// Both accounts are read and both are written, the one with the lower number first.
 public interface TransferTarget extends AutoCloseable {
-  /// Told of a transfer's attempts, on any thread, and once how it ended.
+  /// Receives a transfer's failed attempts, and its outcome exactly once, on any thread.
   interface Completion {
-    /// An attempt has lost to another transaction; another one is made.
+    /// An attempt failed because of a conflict with another transaction and is retried.
     ///
     /// @param cause from a small set
     void lost(String cause);
@@ -19,11 +19,11 @@ public interface TransferTarget extends AutoCloseable {
   /// Returns a name for results.
   String name();
 
-  /// Makes the accounts 0 to `count` - 1 anew, each with the same balance.
+  /// Recreates the accounts 0 to `count` - 1, each with the same balance.
   void load(int count, long balance) throws InterruptedException;
 
-  /// Moves an amount, durably and replicated; must not block the caller. Attempts that lose are
-  /// made again, until one commits or the target's time is over.
+  /// Moves an amount, durably and replicated; must not block the caller. Conflicting attempts are
+  /// retried until one commits or the target's timeout expires.
   ///
   /// @param client number of the logical client, from 0
   void transfer(int client, int from, int to, long amount, Completion completion);
