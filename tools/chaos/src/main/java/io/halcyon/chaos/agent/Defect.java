@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// A safeguard that a server can be made to lack.
+/// A safeguard that the agent can disable in a server.
 public enum Defect {
   REFRESH("refresh", "transactions commit later than they read, whatever changed in between"),
   FLOOR("floor", "answers do not wait until every node's clock has passed them"),
@@ -21,12 +21,12 @@ public enum Defect {
     this.description = description;
   }
 
-  /// Returns the name that people use.
+  /// Returns the name that users type.
   public String title() {
     return title;
   }
 
-  /// Returns what happens then, in words.
+  /// Returns a description of the defect's effect.
   public String description() {
     return description;
   }

@@ -11,12 +11,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Remembers how far each log file has been forced to disk, in a directory that outlives the
-/// process: a file of 8 bytes for each, named as the log file with `+` for `/`.
+/// Records how far each log file has been fsynced, in a directory that outlives the process. Each
+/// log has a file of 8 bytes there, named like the log with `+` for `/`.
 ///
-/// What a killed process has written the kernel still has; this is how it gets lost all the same.
+/// The kernel retains what a killed process has written. These positions allow the unsynced part to
+/// be discarded anyway, as in a power loss.
 record Forced(Path directory) {
-  /// Notes that a file is on disk up to a position. One thread at a time for each file.
+  /// Records that a file is synced up to a position. One thread at a time for each file.
   void note(Path log, long position) throws IOException {
     try (FileChannel channel =
         FileChannel.open(noteOf(log), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -28,10 +29,10 @@ record Forced(Path directory) {
     return directory.resolve(log.toString().replace('/', '+'));
   }
 
-  /// Makes every file as if what was not forced had never been written. A log that is complete has
-  /// been forced, and then given another name: it is left alone.
+  /// Discards the unsynced tail of every file. A completed log has been synced and then renamed, so
+  /// it is not touched.
   ///
-  /// @return how many bytes were lost that were not zero
+  /// @return how many non-zero bytes were discarded
   long lose() {
     try (Stream<Path> notes = Files.list(directory)) {
       long lost = 0;
@@ -57,7 +58,7 @@ record Forced(Path directory) {
       byte[] tail = new byte[(int) (length - from)];
       file.seek(from);
       file.readFully(tail);
-      // The file is as long as before: its space was taken beforehand.
+      // The file keeps its length, because its space was preallocated.
       file.setLength(from);
       file.setLength(length);
       long written = 0;
@@ -68,7 +69,7 @@ record Forced(Path directory) {
     }
   }
 
-  /// Returns the notes, for tests.
+  /// Returns the position files, for tests.
   List<Path> notes() throws IOException {
     try (Stream<Path> notes = Files.list(directory)) {
       return notes.toList();

@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// What the patched classes of a server call. Public because they are in other packages; not for
-/// anybody else. Thread-safe.
+/// The methods that the patched classes of a server call. Public only because those classes are in
+/// other packages. Thread-safe.
 public final class Hooks {
   private static final long LOOK_NANOS = 50_000_000;
   private static final Map<FileChannel, Path> LOGS =
@@ -35,7 +35,7 @@ public final class Hooks {
     forces = forcing;
   }
 
-  /// Returns what spoils this machine.
+  /// Returns the fault controls of this machine.
   static Controls controls() {
     Controls set = controls;
     if (set == null) {
@@ -44,15 +44,15 @@ public final class Hooks {
     return set;
   }
 
-  /// Returns what the machine's clock shows.
+  /// Returns the reading of the machine's possibly skewed clock.
   ///
-  /// @param millis the time as it is
+  /// @param millis the true time
   public static long shown(long millis) {
     Controls set = controls;
     return set == null ? millis : set.shown(millis);
   }
 
-  /// Opens a log file, and remembers which it is. What it has in it is on disk.
+  /// Opens a log file and records its path. Its existing contents count as synced.
   public static FileChannel open(File file, OpenOption... options) throws IOException {
     FileChannel channel = FileChannel.open(file.toPath(), options);
     LOGS.put(channel, file.toPath().toAbsolutePath());
@@ -60,7 +60,7 @@ public final class Hooks {
     return channel;
   }
 
-  /// Forces a log file to disk, as slowly as the machine does, or only says so.
+  /// Forces a log file to disk after the injected delay. With the fsync defect, only pretends to.
   public static void force(FileChannel channel, boolean metadata) throws IOException {
     Controls set = controls;
     if (set != null) {
@@ -73,14 +73,14 @@ public final class Hooks {
     }
   }
 
-  /// A pause ends early when the disk is well again.
+  /// A pause ends early when the fault is healed.
   private static void pause(Controls set) {
     for (long paused = 0; paused < set.forcePauseNanos(); paused += LOOK_NANOS) {
       LockSupport.parkNanos(Math.min(set.forcePauseNanos() - paused, LOOK_NANOS));
     }
   }
 
-  /// Returns how much later than it does something shall arrive from the network.
+  /// Returns the delay to inject before data from the network arrives.
   static long arrivalDelayNanos(RandomGenerator random, @Nullable SocketAddress sender) {
     Controls set = controls;
     if (set != null

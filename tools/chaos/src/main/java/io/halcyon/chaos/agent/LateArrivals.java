@@ -12,16 +12,17 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Makes what a server receives arrive late, as a slow network would: stands before everything else
-/// on each of its connections. Bytes stay in order; what came before a connection's end is received
-/// before it. Holds what the delay holds, no more. Owned by the connection's event loop.
+/// Delays the data that a server receives, as a slow network would. It is the first handler of each
+/// connection. Bytes stay in order, and those sent before a connection closes are delivered before
+/// the close. It buffers data only for the length of the delay. Owned by the connection's event
+/// loop.
 ///
-/// Public because patched classes call it; not for anybody else.
+/// Public only because patched classes call it.
 public final class LateArrivals extends ChannelInboundHandlerAdapter {
   private final RandomGenerator random = Randomness.unseeded();
   private final Queue<Object> late = new ArrayDeque<>();
 
-  /// Puts one at the head of a new connection's pipeline, which it returns.
+  /// Adds this handler at the head of a new connection's pipeline, which it returns.
   public static DefaultChannelPipeline addTo(DefaultChannelPipeline pipeline) {
     if (!(pipeline.channel() instanceof ServerChannel)) {
       pipeline.addFirst(new LateArrivals());
@@ -29,10 +30,10 @@ public final class LateArrivals extends ChannelInboundHandlerAdapter {
     return pipeline;
   }
 
-  /// Each piece has a delay of its own, at whose end the *first* in the queue arrives: so none
-  /// overtakes another, and none arrives before the least delay.
+  /// Each message gets its own delay, after which the *first* queued message is delivered. So none
+  /// overtakes another, and none arrives before the minimum delay.
   @Override
-  @SuppressWarnings("FutureReturnValueIgnored") // it cannot fail otherwise than the connection
+  @SuppressWarnings("FutureReturnValueIgnored") // it can only fail together with the connection
   public void channelRead(ChannelHandlerContext context, Object message) {
     long nanos = Hooks.arrivalDelayNanos(random, context.channel().remoteAddress());
     if (!(message instanceof ByteBuf) || (nanos == 0 && late.isEmpty())) {

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Holds a leader's entries up between their evaluation and the log, as happens to a thread that
-/// the machine does not let run. Entries of one term stay in order; those of a later one, which
-/// other threads may well propose meanwhile, are not held up.
+/// Delays a leader's entries between their evaluation and the log, as if their thread were
+/// descheduled. Entries of one term stay in order. Entries of a later term, which other threads may
+/// propose meanwhile, are not delayed.
 ///
-/// Public because patched classes call it; not for anybody else. Thread-safe.
+/// Public only because patched classes call it. Thread-safe.
 public final class LateEntries {
   private static final Logger log = LoggerFactory.getLogger(LateEntries.class);
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -27,7 +27,7 @@ public final class LateEntries {
     private static final LateEntries INSTANCE = new LateEntries(Hooks.controls());
   }
 
-  /// Hands an entry to the log.
+  /// Submits an entry to the log.
   interface Submission {
     CompletableFuture<RaftClientReply> submit() throws IOException;
   }
@@ -43,7 +43,7 @@ public final class LateEntries {
     this.controls = controls;
   }
 
-  /// Stands for the same method of `log`.
+  /// Replaces the call of `submitClientRequestAsync` on `log`.
   public static CompletableFuture<RaftClientReply> submit(
       RaftClientAsynchronousProtocol log, RaftClientRequest request) throws IOException {
     long shard = (int) request.getRaftGroupId().getUuid().getLeastSignificantBits();

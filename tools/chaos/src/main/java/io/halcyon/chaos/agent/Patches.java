@@ -25,11 +25,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes classes while they are loaded: where each asks the machine for something, and where it
-/// keeps what a {@link Defect} takes away.
+/// Instruments classes as they are loaded: their calls to the clock, disk and network, and the
+/// safeguards that a {@link Defect} disables.
 ///
-/// A patch that finds nothing to change ends the process: the code has changed, and a run would
-/// show nothing.
+/// A patch that finds nothing to change terminates the process, because the code has changed and a
+/// run would prove nothing.
 final class Patches implements ClassFileTransformer {
   private static final ClassDesc HOOKS = Hooks.class.describeConstable().orElseThrow();
   private static final ClassDesc CHANNEL = FileChannel.class.describeConstable().orElseThrow();
@@ -44,7 +44,8 @@ final class Patches implements ClassFileTransformer {
           OpenOption[].class.describeConstable().orElseThrow());
   private static final ClassDesc PIPELINE = ClassDesc.of("io.netty.channel.DefaultChannelPipeline");
 
-  /// By name, as the next: whoever loads Netty's classes here keeps them from being changed.
+  /// This class and the next are referenced by name: loading Netty's classes here would prevent
+  /// them from being patched.
   private static final String LATE_ARRIVALS = "io.halcyon.chaos.agent.LateArrivals";
 
   private static final String LATE_ENTRIES = "io.halcyon.chaos.agent.LateEntries";
@@ -56,7 +57,7 @@ final class Patches implements ClassFileTransformer {
 
   private static final int USELESS = 70;
 
-  /// What is changed in a class.
+  /// The transformation of one class.
   private record Patch(Set<String> methods, CodeTransform change) {}
 
   /// By the classes' internal names.
@@ -105,7 +106,7 @@ final class Patches implements ClassFileTransformer {
             "apply");
         add("io/halcyon/raftstorage/engine/StoreWriter", Patches::takeTermOfLog, "apply");
       }
-      // Hooks.force leaves it out. A disk that forgets the log forgets how far it was synced, too.
+      // Hooks.force skips the fsync. A disk that loses the log also loses how far it was synced.
       case FSYNC ->
           add(
               "io/halcyon/raftstorage/ratis/SyncMark",
@@ -118,9 +119,9 @@ final class Patches implements ClassFileTransformer {
     patches.put(name, new Patch(Set.of(methods), change));
   }
 
-  /// Loads the classes, changed, and withdraws: while a transformer is there, the JVM reads each
-  /// class from its jar although it has it in its archive, and a server starts much later than it
-  /// would.
+  /// Loads the patched classes and then unregisters the transformer. While a transformer is
+  /// registered, the JVM reads each class from its jar instead of its archive, which delays a
+  /// server's start considerably.
   void apply(Instrumentation instrumentation) throws ClassNotFoundException {
     instrumentation.addTransformer(this);
     for (String name : patches.keySet()) {
@@ -159,7 +160,7 @@ final class Patches implements ClassFileTransformer {
       }
       System.err.println("ERROR the agent finds nothing to change in " + name);
     } catch (RuntimeException e) {
-      // The JVM would go on with the class as it was.
+      // The JVM would continue with the unpatched class.
       System.err.println("ERROR the agent cannot change " + name + ": " + e);
     }
     Runtime.getRuntime().halt(USELESS);
@@ -224,7 +225,7 @@ final class Patches implements ClassFileTransformer {
   private record Replacement(Consumer<CodeBuilder> body) implements CodeTransform {
     @Override
     public void accept(CodeBuilder code, CodeElement element) {
-      // Nothing of it stays.
+      // The original body is dropped.
     }
 
     @Override

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A cluster whose server processes a test may harm.
+/// A cluster into whose server processes a test may inject faults.
 ///
 /// Implementations touch only processes that they started themselves. Each operation waits until
-/// the process is in the state asked for; {@link #start} does not wait until it serves. Not
+/// the process is in the requested state; {@link #start} does not wait until it serves. Not
 /// thread-safe: one thread drives.
 public interface ClusterDriver extends AutoCloseable {
-  /// What a server's process is doing.
+  /// The state of a server's process.
   enum State {
     RUNNING,
     PAUSED,
@@ -30,22 +30,21 @@ public interface ClusterDriver extends AutoCloseable {
   /// @throws IllegalStateException if it is not down
   void start(ServerId server);
 
-  /// Ends a process at once (SIGKILL), paused or not.
+  /// Kills a process (SIGKILL), paused or not.
   void kill(ServerId server);
 
-  /// Asks a process to end (SIGTERM), and kills it if it takes longer than `patience`.
+  /// Terminates a process (SIGTERM), and kills it if that takes longer than `patience`.
   ///
-  /// @return whether it ended by itself
+  /// @return whether it exited without being killed
   boolean stop(ServerId server, Duration patience);
 
-  /// Starts a server again if it has ended by itself, for which it had a reason; does nothing if it
-  /// runs.
+  /// Restarts a server that has exited for an expected reason; does nothing if it is running.
   void revive(ServerId server);
 
   /// Stops a process from running (SIGSTOP): it keeps its memory and its connections.
   void pause(ServerId server);
 
-  /// Lets a paused process go on (SIGCONT).
+  /// Resumes a paused process (SIGCONT).
   void resume(ServerId server);
 
   /// Deletes all data of a server that is down, as if its disk had been lost.
@@ -53,28 +52,28 @@ public interface ClusterDriver extends AutoCloseable {
   /// @throws IllegalStateException if it is not down
   void erase(ServerId server);
 
-  /// Returns the machine that a server runs on, which can be spoilt.
+  /// Returns the machine that a server runs on, into which faults can be injected.
   Machine machine(ServerId server);
 
   /// Returns where a node keeps its data.
   Path data(ServerId node);
 
-  /// Returns where others reach a server, `host:port`: what a node is listed with.
+  /// Returns a server's advertised address, `host:port`, under which a node is listed.
   String address(ServerId server);
 
   /// Runs the `halcyon` command against this cluster's routers, as an operator would.
   ///
-  /// @return what it printed
-  /// @throws IllegalStateException with what it printed, if it failed
+  /// @return its output
+  /// @throws IllegalStateException with its output, if it failed
   String operate(String... command);
 
-  /// Waits until every server that was started says that it is ready.
+  /// Waits until every started server reports that it is ready.
   ///
-  /// @throws IllegalStateException naming those that are not, when `patience` has passed or one has
-  ///   ended by itself
+  /// @throws IllegalStateException naming the unready servers, when `patience` has passed or a
+  ///     server has exited unexpectedly
   void awaitReady(Duration patience);
 
-  /// Returns the servers that should run and are not ready, and what each says why.
+  /// Returns the servers that should be running but are not ready, each with its reported reason.
   Map<ServerId, String> unready();
 
   /// Returns the network between the servers; empty if this kind of cluster cannot disturb it.
@@ -83,24 +82,23 @@ public interface ClusterDriver extends AutoCloseable {
   /// Returns the disks of the nodes; empty if they have none of their own.
   Optional<Disks> disks();
 
-  /// Returns the leader of each shard as the nodes say it now; without those that nobody claims,
-  /// and at a change of leaders possibly an old one.
+  /// Returns the leader of each shard as the nodes currently report it. Shards that no node claims
+  /// are omitted; during a leader change the result may be stale.
   Map<Integer, ServerId> leaders();
 
-  /// Has every running server write what its threads do into its log.
+  /// Makes every running server write a thread dump to its log.
   void dumpThreads();
 
-  /// Returns where clients connect to, the routers in order.
+  /// Returns the routers' client addresses, in order.
   List<String> routerAddresses();
 
-  /// Returns the processes that ended although nobody ended them, in words, since the cluster
-  /// began.
+  /// Returns descriptions of the processes that have exited unexpectedly since the cluster started.
   List<String> unexpectedExits();
 
-  /// Returns where files of this cluster go.
+  /// Returns the directory for this cluster's files.
   Path directory();
 
-  /// Returns the servers' log files, one a server over all its restarts.
+  /// Returns the servers' log files, one for each server across all its restarts.
   List<Path> logs();
 
   /// Kills every process. The files stay.

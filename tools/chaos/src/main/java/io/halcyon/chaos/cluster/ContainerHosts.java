@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Each server in a container of the project's image, joined by a network of their own; the machine
-/// itself is its gateway.
+/// Runs each server in a container of the project's image. The containers share a private network
+/// whose gateway is the host machine.
 ///
-/// Each start of a server is a new container of Testcontainers, as a pod's would be, at the same
-/// address; while it is down, the address is nobody's. Its directories are volumes over those of
-/// the run, so that a test finds and spoils everything where the server has it.
+/// Each start of a server creates a new Testcontainers container at the same address, like a pod.
+/// While the server is down, the address is unassigned. Its directories are volumes backed by those
+/// of the run, so that a test can inspect and corrupt the server's files.
 final class ContainerHosts implements Hosts {
 
   private final String name = "halcyon-chaos-" + ProcessHandle.current().pid();
@@ -45,7 +45,7 @@ final class ContainerHosts implements Hosts {
     engine.run("network", "create", engine.label(), "--subnet", subnet.start() + "0/24", name);
   }
 
-  /// Returns whom the image runs as.
+  /// Returns the user that the image runs as.
   private String user() {
     try {
       return engine.run("image", "inspect", "--format", "{{.Config.User}}", image);
@@ -81,7 +81,7 @@ final class ContainerHosts implements Hosts {
                   create -> create.withName(name + "-" + server).withIpv4Address(host(server)))
               .withEnv("JDK_JAVA_OPTIONS", launch.flagsElsewhere())
               .withCommand(arguments.toArray(String[]::new));
-      // If Testcontainers knew of them, it would fetch an image to try out whether mounts work.
+      // If Testcontainers knew of the volumes, it would fetch an image to test whether mounts work.
       container.withCreateContainerCmdModifier(
           create -> Objects.requireNonNull(create.getHostConfig()).withBinds(volumes));
       Optional.ofNullable(containers.put(server, container)).ifPresent(ServerContainer::stop);

@@ -11,6 +11,6 @@ interface Disk {
 
   void cutPower();
 
-  /// Unmounts it as soon as nobody uses it, and deletes what is on it.
+  /// Unmounts the disk as soon as it is unused, and deletes its contents.
   void remove();
 }

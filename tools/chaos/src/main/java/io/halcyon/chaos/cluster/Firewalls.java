@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Disturbs the network between hosts by rules that each has for what arrives: so each direction is
-/// a matter of its own, and whoever is no server is let through.
+/// Disturbs the network between hosts with inbound firewall rules on each host. So each direction
+/// is controlled separately, and traffic from anything but a server passes.
 ///
 /// Owned by the thread that drives the cluster.
 final class Firewalls implements Network {
@@ -18,14 +18,14 @@ final class Firewalls implements Network {
   private final Map<ServerId, List<String>> inPlace = new HashMap<>();
   private Disorder disorder = Disorder.NONE;
 
-  /// @param entry what a command line begins with so that it runs in a host's network; empty while
-  ///   the host has none
+  /// @param entry the command prefix that runs a command in a host's network namespace; empty while
+  ///     the host has none
   Firewalls(Map<ServerId, String> addresses, Function<ServerId, Optional<List<String>>> entry) {
     this.addresses = addresses;
     this.entry = entry;
   }
 
-  /// Checks that rules like ours can be had where a command line begins like this.
+  /// Checks that firewall rules can be installed with this command prefix.
   ///
   /// @throws IllegalStateException if not
   static void probe(List<String> entry) {
@@ -38,7 +38,7 @@ final class Firewalls implements Network {
     addresses.keySet().forEach(this::apply);
   }
 
-  /// Notes that a host's network is a new one, without rules: it gets those that hold now.
+  /// Installs the current rules in a host's new network namespace, which has none.
   void renewed(ServerId server) {
     inPlace.remove(server);
     apply(server);

@@ -9,18 +9,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A server from one start to its end.
+/// One run of a server process, from its start to its exit.
 ///
-/// @param process gets the signals; empty if it had ended before it could be asked for
-/// @param exit its exit code, once all that it printed is in its log
+/// @param process receives the signals; empty if it exited before its handle could be obtained
+/// @param exit its exit code, once all its output is in its log
 record Life(Optional<ProcessHandle> process, CompletableFuture<Integer> exit) {
   /// Starts a server, each time it is called.
   interface Starter {
-    /// @param log what the server prints is added to it
+    /// @param log the file to which the server's output is appended
     Life start(Path log) throws IOException;
   }
 
-  /// Returns what starts a server as a child of this process.
+  /// Returns a starter that runs a server as a child of this process.
   static Starter ofCommand(List<String> command) {
     return log -> {
       ProcessBuilder builder =
@@ -28,7 +28,7 @@ record Life(Optional<ProcessHandle> process, CompletableFuture<Integer> exit) {
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-      // The settings are ours alone.
+      // The server must not inherit settings from the environment.
       builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
       Process child = builder.start();
       return new Life(Optional.of(child.toHandle()), child.onExit().thenApply(Process::exitValue));
@@ -39,9 +39,9 @@ record Life(Optional<ProcessHandle> process, CompletableFuture<Integer> exit) {
     return exit.isDone();
   }
 
-  /// Waits for the end, and brings it about by kill -9 when the time has passed.
+  /// Waits for the process to exit, and kills it (SIGKILL) after the timeout.
   ///
-  /// @return whether it came by itself
+  /// @return whether it exited without being killed
   boolean end(Duration patience) {
     boolean byItself =
         exit.thenApply(_ -> true)

@@ -3,18 +3,18 @@ package io.halcyon.chaos.cluster;
 import java.util.Map;
 import java.util.Set;
 
-/// The network between the servers of a cluster. Whoever drives the cluster, and its clients, reach
-/// every server whatever happens between them.
+/// The network between the servers of a cluster. The driver and the clients can reach every server
+/// regardless of the faults between servers.
 public interface Network {
-  /// The way of packets from one server to another.
+  /// The one-way path from one server to another.
   record Link(ServerId from, ServerId to) {}
 
-  /// What is wrong with the network.
+  /// A set of network faults.
   ///
-  /// @param cut links on which no packet arrives; the other direction is a link of its own
-  /// @param lossPercent of the packets that a server gets from other servers, how many are lost
+  /// @param cut the links on which no packet arrives; the other direction is a separate link
+  /// @param lossPercent the percentage of packets from other servers that each server loses
   record Disorder(Set<Link> cut, Map<ServerId, Integer> lossPercent) {
-    /// Nothing is wrong.
+    /// A healthy network.
     public static final Disorder NONE = new Disorder(Set.of(), Map.of());
 
     public Disorder {
@@ -27,7 +27,7 @@ public interface Network {
     }
   }
 
-  /// Makes the network as described, whatever it was before. Server by server, each at once.
+  /// Replaces the current faults with the given ones, server by server, atomically for each.
   ///
   /// @throws IllegalStateException if the machine refuses
   void become(Disorder disorder);

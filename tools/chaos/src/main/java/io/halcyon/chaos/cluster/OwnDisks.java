@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Disks of one kind, each mounted where a node keeps its data.
+/// Disks of one file system type, each mounted at a node's data directory.
 ///
-/// Their names hold the id of this process. What a process that is no more has left mounted, the
-/// next one removes.
+/// Their names contain the id of this process, so the next process can unmount those that a dead
+/// process left behind.
 ///
 /// Owned by the thread that drives the cluster; {@link #close} may be called by any other.
 final class OwnDisks implements Disks, AutoCloseable {
@@ -33,7 +33,7 @@ final class OwnDisks implements Disks, AutoCloseable {
     sweep();
   }
 
-  /// Tries one such disk.
+  /// Mounts a trial disk. Returns why this machine cannot use such disks; empty if it can.
   static Optional<String> obstacle(FileSystem type) {
     try {
       Path probe = Files.createTempDirectory(NAME);
@@ -86,7 +86,7 @@ final class OwnDisks implements Disks, AutoCloseable {
     return Files.exists(told) ? Files.readString(told).strip() : device;
   }
 
-  /// Mounts a node's disk over an empty directory, which is made if it is not there.
+  /// Mounts a node's disk over an empty directory, which is created if necessary.
   void add(ServerId node, Path directory) {
     try {
       Files.createDirectories(directory);
@@ -119,8 +119,8 @@ final class OwnDisks implements Disks, AutoCloseable {
     disk(node).cutPower();
   }
 
-  /// Takes the disks away; what is on them stays, in the same places. The nodes must be down.
-  /// Harmless when repeated.
+  /// Unmounts the disks and preserves their contents at the same paths. The nodes must be down.
+  /// Idempotent.
   @Override
   public void close() {
     disks.values().forEach(OwnDisks::keep);

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// A network of this machine that nobody else uses, with an address and ports for each server.
+/// An unused subnet of this machine, with an address and ports for each server.
 ///
-/// @param start of every address in it, as `10.99.7.`
+/// @param start the prefix of every address in it, such as `10.99.7.`
 record Subnet(String start, Map<ServerId, String> addresses) {
   private static final int NODE_FROM = 10;
   private static final int ROUTER_FROM = 100;
@@ -56,8 +56,8 @@ record Subnet(String start, Map<ServerId, String> addresses) {
     return address;
   }
 
-  /// Returns the port that a server listens on: each has an address of its own, so all can have
-  /// those of the defaults.
+  /// Returns the port that a server listens on. Each has its own address, so all use the default
+  /// ports.
   static int port(ServerId server, Hosts.Listener listener) {
     return switch (listener) {
       case RPC -> server.isNode() ? 7410 : 7400;

@@ -31,17 +31,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Does faults to a cluster, and undoes them. Driven by one thread.
+/// Injects faults into a cluster and heals them. Driven by one thread.
 public final class Nemesis {
   private static final Logger log = LoggerFactory.getLogger(Nemesis.class);
 
-  /// How long a graceful end may take.
+  /// How long a graceful shutdown may take.
   private static final Duration GRACE = Duration.ofSeconds(15);
 
-  /// How long somebody is given to write to a shard whose entries are held up.
+  /// How long to wait for a client to write to a shard whose entries are delayed.
   private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
 
-  /// A node without space may delete something.
+  /// The interval for refilling a full disk, because the node may delete files.
   private static final Duration REFILL = Duration.ofMillis(200);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -52,7 +52,7 @@ public final class Nemesis {
   private final SplitKills splitKills;
   private final Duration patience;
 
-  /// @param patience how long servers may take to be ready, and replicas to be made anew
+  /// @param patience how long servers may take to become ready, and replicas to be rebuilt
   public Nemesis(ClusterDriver cluster, Duration patience) {
     this.cluster = cluster;
     this.patience = patience;
@@ -65,9 +65,9 @@ public final class Nemesis {
     return splitKills;
   }
 
-  /// Puts in place of a fault that names its victim by a role the same fault with a victim.
+  /// Resolves a fault that names its victim by role to the same fault with a concrete victim.
   ///
-  /// @throws IllegalStateException if nobody has the role
+  /// @throws IllegalStateException if no server has the role
   public Fault aim(Fault fault) {
     return switch (fault) {
       case Fault.KillLeader kill -> aim(kill);
@@ -146,7 +146,7 @@ public final class Nemesis {
             .get(Topology.SYSTEM_SHARD));
   }
 
-  /// Returns the leaders that there are, by shard in order; at least one.
+  /// Returns the current leaders, ordered by shard; at least one.
   private Map<Integer, ServerId> leaders() {
     return leaders("a shard", _ -> true);
   }
@@ -164,7 +164,8 @@ public final class Nemesis {
     return leaders;
   }
 
-  /// Does a fault and undoes it; the processes run again when it returns, but need not serve yet.
+  /// Injects a fault and heals it. The processes run again when this returns, but need not serve
+  /// yet.
   ///
   /// @throws IllegalStateException if the cluster has no network to disturb, or the machine refuses
   public void inflict(Fault fault) throws InterruptedException {
@@ -248,7 +249,7 @@ public final class Nemesis {
       }
       case Fault.Reshard reshard -> {
         cluster.awaitReady(patience);
-        // Not in the common pool: the kill below needs that to hear of the process's end.
+        // Not in the common pool: the kill below needs that pool to observe the process's exit.
         CompletableFuture<Void> change =
             CompletableFuture.runAsync(operator::changeShards, Thread::startVirtualThread);
         elapse(reshard.after());
@@ -340,7 +341,7 @@ public final class Nemesis {
     List<Map.Entry<Integer, ServerId>> leaders = List.copyOf(leaders().entrySet());
     Map.Entry<Integer, ServerId> led = leaders.get(error.choice() % leaders.size());
     if (!readFaults.hasTables(led.getValue(), led.getKey())) {
-      // A graceful end flushes the stores.
+      // A graceful shutdown flushes the stores.
       restart(led.getValue());
       cluster.awaitReady(patience);
       operator.transferLeader(led.getKey(), operator.node(led.getValue()));
@@ -348,7 +349,7 @@ public final class Nemesis {
     readFaults.inTables(led.getValue(), led.getKey());
   }
 
-  /// The logs lose all that they may, also where a file system has kept some of it.
+  /// The logs lose all unsynced data, even where the file system has preserved some of it.
   private void cutPower(ServerId server) {
     if (server.isNode()) {
       cluster.disks().ifPresent(disks -> disks.cutPower(server));
@@ -356,7 +357,7 @@ public final class Nemesis {
     cluster.machine(server).loseUnforced();
   }
 
-  /// Nothing is held up if nobody writes to the shard.
+  /// No entry is delayed unless a client writes to the shard.
   private void holdEntry(Fault.LateEntry late) throws InterruptedException {
     cluster.awaitReady(patience);
     Map<Integer, ServerId> leaders = leaders();
@@ -380,7 +381,7 @@ public final class Nemesis {
       while (!machine.holdsEntries() && SystemClock.INSTANCE.monotonicNanos() - deadline < 0) {
         LockSupport.parkNanos(POLL_NANOS);
       }
-      // Whoever waits for the entry is gone, and does not ask for the same at the other leader.
+      // Kill the routers, so that the delayed write is not retried at the other leader.
       kill(cluster.servers().stream().filter(server -> !server.isNode()).toList(), Duration.ZERO);
       cluster.awaitReady(patience);
       if (others.stream().anyMatch(other -> operator.transferLeader(shard, other))) {
@@ -392,7 +393,7 @@ public final class Nemesis {
     }
   }
 
-  /// A server that has little memory may need long to notice that it has it again, or end.
+  /// A server that is short of memory may be slow to notice that it is back, or may exit.
   private void takeMemory(Fault.Memory memory) throws InterruptedException {
     ServerId server = memory.server();
     Machine machine = cluster.machine(server);
@@ -420,7 +421,7 @@ public final class Nemesis {
     cluster.machine(leap.server()).clock(Duration.ZERO, 0);
   }
 
-  /// A start may take longer than the fault, which the server would then never meet.
+  /// A start may take longer than the fault, which the server would then never see.
   private void awaitComplaintAboutClock(ServerId server) {
     long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
     while (!cluster.unready().getOrDefault(server, "").contains("wall clock")) {
@@ -482,7 +483,7 @@ public final class Nemesis {
     servers.forEach(cluster::start);
   }
 
-  /// Lets real time pass: the length of a fault is part of it, there is nothing to wait for.
+  /// Lets real time pass. The duration is part of the fault, so there is no condition to wait for.
   static void elapse(Duration time) throws InterruptedException {
     new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -14,9 +14,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What somebody has to do by hand, done by the commands that they would type.
+/// Performs an operator's manual tasks with the `halcyon` commands that an operator would type.
 ///
-/// Each method may throw IllegalStateException with what a command printed, if it failed.
+/// Each method may throw IllegalStateException with the output of a failed command.
 final class Operator {
   /// A node in what `halcyon admin cluster -o json` prints, and a data shard.
   private static final Pattern NODE = Pattern.compile("\\{\"node\":\"n(\\d+)\"[^{}]*}");
@@ -38,19 +38,19 @@ final class Operator {
   private int backups;
   private @Nullable String continuous;
 
-  /// The shard that {@link #changeShards} ends the next time.
+  /// The shard that the next {@link #changeShards} removes.
   private @Nullable String added;
 
   private @Nullable String splitOff;
 
-  /// @param patience how long the cluster may take to make the replicas of a lost node anew
+  /// @param patience how long the cluster may take to rebuild the replicas of a lost node
   Operator(ClusterDriver cluster, Duration patience) {
     this.cluster = cluster;
     this.wait = "--wait=" + patience.toSeconds() + "s";
   }
 
-  /// Says that the nodes which a server was before it lost its data are gone for good, and waits
-  /// until their replicas are elsewhere.
+  /// Decommissions the node identities that a server had before it lost its data, and waits until
+  /// their replicas have been rebuilt elsewhere.
   void replaceLost(ServerId server) {
     List<MatchResult> nodes = nodes(cluster(), server);
     long newest = newest(nodes);
@@ -84,7 +84,7 @@ final class Operator {
     return transfer("s" + shard, node);
   }
 
-  /// The command does not wait for an election, or for a transfer of the cluster's own, to end.
+  /// Retries, because the command does not wait for an election or an automatic transfer to finish.
   private boolean transfer(String shard, String node) {
     for (int tries = 1; ; tries++) {
       try {
@@ -102,7 +102,7 @@ final class Operator {
     }
   }
 
-  /// Adds a data shard, or ends the one added last; waits until the data has moved.
+  /// Adds a data shard, or removes the one added last; waits until the data has moved.
   void changeShards() {
     if (added == null) {
       added = created(cluster.operate("admin", "shard", "add", wait, "-o", "json"));
@@ -187,8 +187,8 @@ final class Operator {
     return SHARD.matcher(cluster()).results().map(shard -> shard.group(1)).collect(toSet());
   }
 
-  /// Erases by force, because killed routers leave their holds behind for ten minutes. So they do
-  /// their unfinished loads, for which the command rightly refuses.
+  /// Erases by force, because killed routers leave their protected timestamps behind for ten
+  /// minutes. They also leave unfinished loads behind, for which the command correctly fails.
   void erase() {
     if (continuous != null) {
       // Force ends the history that the continuous backup needs: check it, and start another later.
@@ -227,7 +227,7 @@ final class Operator {
     return cluster.operate("admin", "cluster", "-o", "json");
   }
 
-  /// Returns the nodes that a server is, and was before it lost its data.
+  /// Returns a server's current node identity and those that it had before it lost its data.
   private List<MatchResult> nodes(String state, ServerId server) {
     String address = "\"rpc\":\"" + cluster.address(server) + "\"";
     return NODE.matcher(state).results().filter(node -> node.group().contains(address)).toList();

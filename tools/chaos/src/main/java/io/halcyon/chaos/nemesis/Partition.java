@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A way to cut a network into parts: which links are cut, and how people call it.
+/// A network partition: its display name and the links that are cut.
 public record Partition(String name, Set<Link> cut) {
   public Partition {
     cut = Set.copyOf(cut);
@@ -28,7 +28,7 @@ public record Partition(String name, Set<Link> cut) {
     return new Partition(name, cut);
   }
 
-  /// Lets a server hear nobody.
+  /// Cuts all links to a server.
   static Partition deaf(ServerId server, List<ServerId> all) {
     Set<Link> cut = new HashSet<>();
     all.stream()
@@ -37,7 +37,7 @@ public record Partition(String name, Set<Link> cut) {
     return new Partition(server + " hears nobody", cut);
   }
 
-  /// Lets nobody hear a server.
+  /// Cuts all links from a server.
   static Partition mute(ServerId server, List<ServerId> all) {
     Set<Link> cut = new HashSet<>();
     all.stream()

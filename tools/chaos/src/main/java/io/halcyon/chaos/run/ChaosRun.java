@@ -13,8 +13,8 @@ import io.halcyon.verify.workload.Judge;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs workloads against a cluster of its own while faults happen to it, and judges what clients
-/// were told, how soon it was available again, and what the servers themselves say.
+/// Runs workloads against a dedicated cluster while injecting faults. It checks the clients'
+/// histories, the time to recover availability, and the servers' logs.
 ///
 /// For one run; driven by one thread.
 public final class ChaosRun {
@@ -31,8 +31,9 @@ public final class ChaosRun {
     this.watcher = watcher;
   }
 
-  /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be done
-  /// @throws HalcyonException if nobody answers at the begin
+  /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be
+  ///     injected
+  /// @throws HalcyonException if no router responds at the start
   public ChaosReport run(Judge judge) throws InterruptedException {
     try (cluster;
         AdminClient admin = new AdminClient(cluster)) {
@@ -71,7 +72,7 @@ public final class ChaosRun {
     try {
       cluster.awaitReady(spec.startPatience());
     } catch (IllegalStateException e) {
-      // What the processes are waiting for is in their logs then.
+      // The thread dumps in the logs show what the processes are waiting for.
       cluster.dumpThreads();
       throw e;
     }

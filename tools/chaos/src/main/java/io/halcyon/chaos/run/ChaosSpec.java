@@ -7,19 +7,20 @@ import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.List;
 
-/// What happens in a run.
+/// The parameters of a chaos run.
 ///
-/// @param traffic of the workloads; its seed is that of the faults too
+/// @param traffic the workloads' parameters; its seed also seeds the faults
 /// @param workloads at least one
-/// @param kinds of faults, at least one
-/// @param rounds after how many faults of each kind it ends; 0: when its time is over
-/// @param timeout of each operation, retries included
-/// @param startPatience how long the cluster may take until it serves at first
-/// @param recoveryPatience how long after a fault is healed the cluster may take until it can be
-///   written and read everywhere again: more is a failure
-/// @param calm between recovery and the next fault
+/// @param kinds the kinds of faults, at least one
+/// @param rounds the number of faults of each kind after which the run ends; 0: when its time is
+///     over
+/// @param timeout the timeout of each operation, retries included
+/// @param startPatience how long the cluster may take to start serving
+/// @param recoveryPatience how long after a fault is healed the cluster may take to be readable and
+///     writable everywhere; exceeding it is a failure
+/// @param calm the pause between recovery and the next fault
 /// @param addedNodes started only once the workloads run; if there are any, the only faults are
-///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
+///     kills during automatic splits, and the run ends when the cluster has spread over all nodes
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,
@@ -36,7 +37,7 @@ public record ChaosSpec(
     kinds = List.copyOf(kinds);
   }
 
-  /// Patience is for machines that do other things at the same time; the times are reported.
+  /// The timeouts are generous to allow for busy machines; the actual times are reported.
 
   public static ChaosSpec of(
       RunSpec traffic,
