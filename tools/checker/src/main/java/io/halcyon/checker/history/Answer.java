@@ -2,15 +2,15 @@ package io.halcyon.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a client was told when its call succeeded.
+/// The result that a client received for a successful call.
 public sealed interface Answer {
   /// The value read; null when the key was absent.
   record Found(@Nullable String value) implements Answer {}
 
-  /// The write was done.
+  /// The write succeeded.
   record Done() implements Answer {}
 
-  /// The deletion was done, and whether there was something to delete.
+  /// The deletion succeeded; `existed` is whether the key existed.
   record Existed(boolean existed) implements Answer {}
 
   /// Whether the value was the expected one and was replaced.

@@ -2,7 +2,7 @@ package io.halcyon.checker.report;
 
 import java.util.List;
 
-/// A part of a report that is not a checker's.
+/// A free-text section of a report, which does not come from a checker.
 record RemarkSection(String name, State state, String headline, List<String> lines)
     implements Section {
   RemarkSection {

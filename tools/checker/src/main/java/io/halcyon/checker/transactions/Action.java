@@ -2,11 +2,11 @@ package io.halcyon.checker.transactions;
 
 import org.jspecify.annotations.Nullable;
 
-/// One step of a transaction, with what it returned. A key is used either as a list or as a
-/// register throughout a history.
+/// One step of a transaction, with its result. A key is used either as a list or as a register
+/// throughout a history.
 ///
-/// The checker can trace who wrote what somebody read only if no two transactions write the same
-/// value to the same key: the workload has to see to that.
+/// The checker can trace a read to its writer only if no two transactions write the same value to
+/// the same key. The workload must ensure that.
 public sealed interface Action {
   String key();
 

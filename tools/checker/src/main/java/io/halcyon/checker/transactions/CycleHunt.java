@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Looks for cycles of each class: first over dependencies alone, then with the order of processes,
-/// then with real time. A component in which fewer assumptions already give a cycle is not searched
-/// again with more; with an order, the worst class found in a component is enough.
+/// Finds cycles of each anomaly class: first over dependencies alone, then with process order, then
+/// with real-time order. A component that has a cycle under fewer assumptions is not searched again
+/// under more. With an order, only the worst class found in a component is reported.
 final class CycleHunt {
   private static final Set<Relation> DEPENDENCIES =
       EnumSet.of(Relation.WW, Relation.WR, Relation.RW);
@@ -100,7 +100,8 @@ final class CycleHunt {
   private void wide(CycleSearch search, Shape shape, AnomalyKind kind, List<int[]> components) {
     int examples = 0;
     for (int[] component : components) {
-      // One stale read can join a whole history; what else is in that says nothing new.
+      // One stale read can merge a whole history into one component, whose other cycles add
+      // nothing.
       if (examples == examplesMax || (shape.ordered() && !isNew(component))) {
         continue;
       }

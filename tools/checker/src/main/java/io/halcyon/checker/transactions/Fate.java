@@ -1,11 +1,11 @@
 package io.halcyon.checker.transactions;
 
-/// What its client was told of a transaction's end.
+/// The outcome of a transaction as its client observed it.
 public enum Fate {
-  /// It took effect between its begin and its end.
+  /// It took effect between its invocation and its completion.
   COMMITTED,
   /// It did not take effect and never will.
   ABORTED,
-  /// It may take effect at any time after its begin, or never.
+  /// It may take effect at any time after its invocation, or never.
   AMBIGUOUS
 }

@@ -3,10 +3,10 @@ package io.halcyon.checker.transactions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What a history may be asked to keep: isolation levels, weakest first, by the anomalies that each
-/// proscribes. Each proscribes all that the ones before it do.
+/// The isolation levels against which a history can be checked, weakest first, defined by the
+/// anomalies that they proscribe. Each also proscribes all anomalies of the weaker ones.
 public enum IsolationModel {
-  /// Adya's PL-1, with reads that return what somebody wrote, once.
+  /// Adya's PL-1, with reads that return only written values, without duplicates.
   READ_UNCOMMITTED("read uncommitted", AnomalyKind.G0),
   /// Adya's PL-2.
   READ_COMMITTED("read committed", AnomalyKind.G1C),

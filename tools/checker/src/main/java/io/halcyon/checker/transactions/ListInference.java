@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Infers the order of one list's versions, and what follows from it (Elle, section 4.3: each
-/// version of a list tells all that were before it).
+/// Infers the version order of one list and the dependencies that follow from it (Elle, section
+/// 4.3: each version of a list reveals all earlier ones).
 ///
-/// The longest list that anybody read is the order. What was appended for certain and is in no list
-/// that anybody read comes after that.
+/// The longest list that any transaction read defines the order. Elements that were certainly
+/// appended but never read come after it.
 final class ListInference {
   private static final int NOBODY = -1;
 
@@ -26,7 +26,7 @@ final class ListInference {
   private final Elements longest;
   private final @Nullable Transaction longestReader;
 
-  /// For each position of the longest list who, of what took effect, appended it.
+  /// For each position of the longest list, the transaction that appended it, if that took effect.
   private final int[] writers;
 
   /// For each position the next one at or after it that has such a writer.
@@ -264,7 +264,8 @@ final class ListInference {
     }
   }
 
-  /// Adds rw to whoever made the next version; an intermediate read is reported as that alone.
+  /// Adds an rw edge to the writer of the next version. An intermediate read is reported only as
+  /// such.
   private void addMissed(Trace.ListSeen seen, int lastWriter) {
     int next = nextKnown[seen.elements().size()];
     if (next < longest.size()) {

@@ -9,10 +9,10 @@ sealed interface Reason {
   /// `from` appended the last element that `to` saw.
   record ListRead(String key, long element, Elements read) implements Reason {}
 
-  /// `to`'s element comes after `from`'s in a list that somebody read.
+  /// `to`'s element comes after `from`'s in a list that was read.
   record ListOrder(String key, long before, long after, Elements read) implements Reason {}
 
-  /// The longest list that anybody read ends with `from`'s element and has none of `to`'s.
+  /// The longest list that was read ends with `from`'s element and has none of `to`'s.
   record ListEnd(String key, long last, long after) implements Reason {}
 
   /// `from` read a list to which `to` had not appended yet.
@@ -27,11 +27,11 @@ sealed interface Reason {
   /// `from` read what `to` replaced; null stands for the absent value, which was before all others.
   record RegisterMissed(String key, @Nullable Long read, long after) implements Reason {}
 
-  /// `from`'s value had been there, as `witness` knows, before `to` began.
+  /// `witness` shows that `from`'s value existed before `to` began.
   record RegisterEarlier(String key, long before, long after, Transaction witness)
       implements Reason {}
 
-  /// `from` read a value that had been there, as `witness` knows, before `to` began.
+  /// `from` read a value that, as `witness` shows, existed before `to` began.
   record RegisterStale(String key, long read, long after, Transaction witness) implements Reason {}
 
   /// Returns the observation in words.
@@ -79,7 +79,7 @@ sealed interface Reason {
     return transaction.actions().contains(new Action.Write(key, value));
   }
 
-  /// Of a long list the part around an element.
+  /// Formats the part of a long list around an element.
   private static String around(Elements read, long element) {
     int at = read.indexOf(element);
     int from = Math.max(0, at - 3);

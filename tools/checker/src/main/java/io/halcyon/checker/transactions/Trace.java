@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What all transactions did to one key: who wrote each value, and who read which version.
+/// All accesses to one key: the writer of each value and the readers of each version.
 final class Trace {
   /// A write of a value.
   ///
@@ -38,8 +38,8 @@ final class Trace {
     this.list = list;
   }
 
-  /// Adds a write. Of several writers of one value an aborted one does not count beside another; if
-  /// that leaves several, the value says nothing about who wrote it.
+  /// Adds a write. If several transactions wrote the same value, aborted ones are ignored in favor
+  /// of others. If several remain, the value is untraceable.
   void wrote(Write write, List<Transaction> transactions) {
     Fate fate = transactions.get(write.transaction()).fate();
     hasAmbiguous |= fate == Fate.AMBIGUOUS;
@@ -68,7 +68,7 @@ final class Trace {
     return untraceable;
   }
 
-  /// Returns whether nobody wrote the value.
+  /// Returns whether no transaction wrote the value.
   boolean isGarbage(long value) {
     return !writes.containsKey(value);
   }

@@ -3,13 +3,13 @@ package io.halcyon.checker.transactions;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decides whether a history of transactions keeps an isolation model.
+/// Decides whether a history of transactions satisfies an isolation model.
 ///
-/// Infers, from what clients wrote and read, which transaction must have come before which
-/// (Kingsbury & Alvaro 2020), and looks for contradictions: reads that nobody's committed write
-/// explains, and cycles. What it reports did happen. It misses what the history does not show: for
-/// lists nothing of the order is hidden as soon as elements are read; of registers that are written
-/// without being read little is known; predicates (phantoms) are not seen at all.
+/// Infers the order of transactions from what clients wrote and read (Kingsbury & Alvaro 2020), and
+/// looks for contradictions: reads that no committed write explains, and cycles. It reports no
+/// false positives, but misses what the history does not reveal. For lists, reading the elements
+/// reveals the whole order. For registers that are written without being read, little is known.
+/// Predicates (phantoms) are not checked at all.
 ///
 /// Work and memory are about linear in the history's size; the search for *shortest* cycles is
 /// bounded. Stateless and thread-safe.

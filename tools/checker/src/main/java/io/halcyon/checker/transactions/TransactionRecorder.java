@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// ```java
 /// var open = recorder.begin(process, clock.monotonicNanos());
 /// open.append("x", 5);            // before the request is sent
-/// open.readList("y", 1, 2);       // after the answer is there
+/// open.readList("y", 1, 2);       // after the response has arrived
 /// open.committed(clock.monotonicNanos());
 /// ```
 ///
-/// Note a write *before* it is sent: if its answer is lost it may have taken effect all the same.
-/// Note a read once it is answered. Transactions still open when {@link #history} is called are
-/// ambiguous in it. Thread-safe; the lock is the recorder itself, also for what is open.
+/// Record a write *before* it is sent: if its response is lost, it may still have taken effect.
+/// Record a read after its response. Transactions that are still open when {@link #history} is
+/// called are ambiguous in it. Thread-safe; the recorder's monitor also guards its open
+/// transactions.
 public final class TransactionRecorder {
   private final int transactionsMax;
   private final List<Transaction> closed = new ArrayList<>();
@@ -30,7 +31,7 @@ public final class TransactionRecorder {
     this.transactionsMax = transactionsMax;
   }
 
-  /// Notes that a transaction is about to begin.
+  /// Records that a transaction is about to begin.
   ///
   /// @param nowNanos read before its first request is sent
   /// @throws IllegalStateException if the recorder is full
@@ -38,7 +39,7 @@ public final class TransactionRecorder {
     return begin(process, nowNanos, false);
   }
 
-  /// Notes that a read-only transaction at a timestamp of the past is about to begin.
+  /// Records that a read-only transaction at a past timestamp is about to begin.
   public Open beginStale(long process, long nowNanos) {
     return begin(process, nowNanos, true);
   }
@@ -52,7 +53,7 @@ public final class TransactionRecorder {
     return transaction;
   }
 
-  /// Returns what was recorded so far, in the order in which it began.
+  /// Returns the transactions recorded so far, in the order in which they began.
   public synchronized TransactionHistory history() {
     List<Transaction> all = new ArrayList<>(closed);
     for (Open each : open) {
@@ -62,7 +63,7 @@ public final class TransactionRecorder {
     return new TransactionHistory(all);
   }
 
-  /// A transaction under way. Its methods return itself, for chaining.
+  /// A transaction in progress. Its methods return `this`, for chaining.
   public final class Open {
     private final long id;
     private final long process;
@@ -93,22 +94,22 @@ public final class TransactionRecorder {
       return add(new Action.Read(key, value));
     }
 
-    /// @param nowNanos read after the answer to the commit was there
+    /// @param nowNanos read after the commit response has arrived
     public void committed(long nowNanos) {
       close(Fate.COMMITTED, nowNanos);
     }
 
-    /// Notes that it certainly took and will take no effect.
+    /// Records that the transaction certainly had no effect and never will.
     public void aborted(long nowNanos) {
       close(Fate.ABORTED, nowNanos);
     }
 
-    /// Notes that its commit may or may not take effect.
+    /// Records that the commit may or may not take effect.
     public void ambiguous() {
       close(Fate.AMBIGUOUS, Transaction.NEVER);
     }
 
-    /// Notes any action.
+    /// Records any action.
     public Open add(Action action) {
       synchronized (TransactionRecorder.this) {
         if (!open.contains(this)) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Comments are only added, each a register written once or an element of a list: if one was
-/// answered before another began, whoever reads both places and sees the later one sees the earlier
-/// one, also in the past. Serializable systems that are not strict break this without any of their
-/// own promises.
+/// Checks for the causal reverse anomaly. Comments are only added, each as a write-once register or
+/// a list element. If one comment was acknowledged before another began, a transaction that reads
+/// both keys and sees the later comment must see the earlier one, even in a stale read.
+/// Serializable systems that are not strict may violate this without breaking their own guarantees.
 public record CausalReverseCheck() implements WorkloadCheck {
   private record Comment(Transaction writer, String key, long value) {}
 

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Registers only ever grow (counters, timestamps): whoever begins after a value was read or its
-/// write answered sees at least that, and no process sees a register shrink. Reads of the past on
-/// purpose are held to the second part alone. An absent value is below all others.
+/// Checks that registers (counters, timestamps) only grow. A transaction that begins after a value
+/// was read or its write was acknowledged must see at least that value, and no process may see a
+/// register shrink. Deliberately stale reads are subject only to the second rule. An absent value
+/// is less than all others.
 public record MonotonicCheck() implements WorkloadCheck {
   private record Sight(Transaction transaction, String key, long value) {}
 

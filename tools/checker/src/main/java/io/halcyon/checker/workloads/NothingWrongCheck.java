@@ -5,8 +5,8 @@ import io.halcyon.checker.transactions.Fate;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 
-/// Some transactions look for what must never be there, for instance rows that a constraint
-/// excludes, and record it as the elements of list `key`: it is always empty.
+/// Checks that every committed read of the list `key` is empty. Workloads search for invariant
+/// violations, such as rows that a constraint excludes, and record them as elements of that list.
 public record NothingWrongCheck(String key) implements WorkloadCheck {
   @Override
   public WorkloadVerdict check(TransactionHistory history) {

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Collects the problems and figures of one check.
+/// Collects the violations and counters of one check.
 final class Problems {
   private final String workload;
   private final List<WorkloadVerdict.Problem> examples = new ArrayList<>();

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A table used as a queue (`FOR UPDATE SKIP LOCKED`): elements are put in by appending them to key
-/// `queue`, and taken out, which is recorded as appending them to key `taken`. Each is taken at
-/// most once, only if it was put in, and none is lost.
+/// Checks a table that is used as a queue (`FOR UPDATE SKIP LOCKED`). An enqueue is recorded as an
+/// append to the key `queue`, and a dequeue as an append to the key `taken`. Each element is
+/// dequeued at most once, only if it was enqueued, and none is lost.
 ///
-/// @param drained whether takers went on until the queue was empty, so that what nobody took is
-///   lost
+/// @param drained whether consumers continued until the queue was empty, so that an element that
+///     was never dequeued is lost
 public record QueueCheck(String queue, String taken, boolean drained) implements WorkloadCheck {
   @Override
   public WorkloadVerdict check(TransactionHistory history) {

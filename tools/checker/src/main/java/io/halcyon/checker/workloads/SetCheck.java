@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Elements are added to a set, one list key, whose order does not matter: none is lost, none is
-/// there twice, and none appears that nobody added. An element is *known* once its addition was
-/// answered or a read had it. It is *lost* if the last read that began after that lacks it, and
-/// *stale* if another one did and it came back.
+/// Checks a grow-only set, recorded as one list key whose order does not matter. No element may be
+/// lost, duplicated, or appear without having been added. An element is *known* once its addition
+/// was acknowledged or a read returned it. It is *lost* if the last read that began after that
+/// lacks it, and *stale* if an earlier such read lacked it but it reappeared.
 ///
-/// @param staleRefused whether stale elements are problems; else they are counted
+/// @param staleRefused whether stale elements are violations; otherwise they are only counted
 public record SetCheck(String key, boolean staleRefused) implements WorkloadCheck {
   private record Seen(Transaction reader, Set<Long> elements) {}
 
@@ -51,7 +51,8 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
     return problems.verdict();
   }
 
-  /// Of two transactions that added the same element the one more likely to have done it.
+  /// Returns which of two transactions that added the same element is more likely to have taken
+  /// effect.
   private static Transaction likelier(Transaction one, Transaction other) {
     return one.fate().compareTo(other.fate()) <= 0 && one.fate() != Fate.ABORTED ? one : other;
   }
