@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that need all their rows: `array_agg`, `string_agg`, `json_agg`, ...
+/// The accumulator of aggregates that buffer all their rows: `array_agg`, `string_agg`, `json_agg`,
+/// ...
 final class Collected implements Accumulator {
-  /// Makes the value of the rows.
+  /// Computes the result from the buffered rows.
   interface Finish {
     @Nullable Object of(List<@Nullable Object[]> rows);
   }
@@ -22,7 +23,7 @@ final class Collected implements Accumulator {
   private final List<@Nullable Object[]> rows = new ArrayList<>();
   private long keptBytes;
 
-  /// @param types of the arguments
+  /// @param types the argument types
   Collected(List<SqlType> types, Finish finish) {
     this.types = types;
     this.finish = finish;
@@ -39,7 +40,7 @@ final class Collected implements Accumulator {
     return keptBytes;
   }
 
-  /// One array of rows.
+  /// The partial state is one array of rows.
   @Override
   public @Nullable Object[] partial() {
     @Nullable Object[] records = new @Nullable Object[rows.size()];

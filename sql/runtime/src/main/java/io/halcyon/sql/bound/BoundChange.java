@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that changes rows, whose names and types are decided.
+/// A DML statement whose names and types are resolved.
 public sealed interface BoundChange {
-  /// Returns what it reads: the rows to be inserted or changed.
+  /// Returns the query that produces the rows to be inserted or modified.
   BoundQuery source();
 
   Target target();
 
   Returning returning();
 
-  /// Returns what it sets, checks and returns, for each row; of a `MERGE`, only what it checks.
+  /// Returns the expressions that the statement assigns, checks and returns for each row.
   default List<BoundExpression> computed() {
     List<@Nullable BoundExpression> all = new ArrayList<>(returning().expressions());
     all.addAll(target().checks().conditions());
@@ -44,19 +44,19 @@ public sealed interface BoundChange {
     return present;
   }
 
-  /// Returns whether it looks at the columns of its table's rows, which is to read them.
+  /// Returns whether the statement references columns of its target's rows, which counts as reading
+  /// them.
   boolean reads();
 
-  /// The table that is changed.
+  /// The target table.
   ///
-  /// @param relation as queries see it
-  /// @param stored as sources of changes see it: with the stored value of the row as one column
-  ///   more
-  /// @param defaults what each column is given where nothing else is, over no columns; of generated
-  ///   columns, over those of the table; null for NULL
-  /// @param kinds of its columns
-  /// @param checks what its policies demand of this statement
-  /// @param views that the statement changes it through, the outermost first
+  /// @param relation the table as queries see it
+  /// @param stored the table as DML sources see it, with the stored row value as an extra column
+  /// @param defaults each column's default; null for NULL. Only the expressions of generated
+  ///     columns reference the table's columns
+  /// @param kinds the kind of each column
+  /// @param checks the checks that the table's policies impose on this statement
+  /// @param views the views that the statement writes through, outermost first
   record Target(
       RelationDescriptor relation,
       RelationDescriptor stored,
@@ -64,13 +64,12 @@ public sealed interface BoundChange {
       List<Kind> kinds,
       RowChecks checks,
       List<View> views) {
-    /// A view that the table is changed through.
+    /// A view that the statement writes through.
     ///
-    /// @param check what has to be true of rows once they are written; null for nothing
+    /// @param check the predicate that written rows must satisfy; null for none
     public record View(RelationDescriptor relation, @Nullable BoundExpression check) {}
 
-    /// Returns a view whose triggers are called in place of the change. Its rows have no stored
-    /// value.
+    /// Returns the target for a view with `INSTEAD OF` triggers. Its rows have no stored value.
     public static Target ofTriggers(RelationDescriptor view) {
       int width = view.columns().size();
       return new Target(
@@ -82,12 +81,12 @@ public sealed interface BoundChange {
           List.of());
     }
 
-    /// Returns whether it is {@linkplain #ofTriggers such a view}.
+    /// Returns whether the target is {@linkplain #ofTriggers a view with triggers}.
     public boolean isView() {
       return relation.definition() != null;
     }
 
-    /// Returns whether a view demands anything of the rows that are written.
+    /// Returns whether a view's check option applies to the written rows.
     public boolean checksViews() {
       return Lists.any(views, view -> view.check() != null);
     }
@@ -100,13 +99,13 @@ public sealed interface BoundChange {
       return new Target(relation, stored, defaults, kinds, others, views);
     }
 
-    /// Who decides a column's value.
+    /// The source of a column's value.
     public enum Kind {
-      /// The statement, or else its default.
+      /// The statement, or else the column's default.
       PLAIN,
-      /// The system, from the other columns.
+      /// An expression over the other columns.
       GENERATED,
-      /// A sequence, unless the statement insists.
+      /// A sequence, unless the statement has `OVERRIDING SYSTEM VALUE`.
       IDENTITY_ALWAYS,
       /// The statement, or else a sequence.
       IDENTITY_BY_DEFAULT;
@@ -119,7 +118,7 @@ public sealed interface BoundChange {
         return this == PLAIN || this == IDENTITY_BY_DEFAULT;
       }
 
-      /// Returns why a column that is not plain takes no value.
+      /// Returns the error detail for a column that does not accept a value.
       public String detail(String column) {
         return this == GENERATED
             ? "Column \"%s\" is a generated column.".formatted(column)
@@ -128,19 +127,19 @@ public sealed interface BoundChange {
     }
   }
 
-  /// What is returned of each row that was changed.
+  /// The `RETURNING` clause.
   ///
-  /// @param given whether there is such a clause
-  /// @param expressions over the row as it is after the change (for `DELETE`, before), and behind
-  ///   it what the source has beside
+  /// @param given whether the statement has the clause
+  /// @param expressions expressions over the new row (for `DELETE`, the old row), followed by the
+  ///     other columns of the source
   record Returning(boolean given, List<OutputColumn> columns, List<BoundExpression> expressions) {
     public static final Returning NONE = new Returning(false, List.of(), List.of());
   }
 
   /// `INSERT`.
   ///
-  /// @param values what each column of the table is given, over the rows of the source; null for
-  ///   what the system makes
+  /// @param values the value of each table column, over the source rows; null where the system
+  ///     generates it
   record Insert(
       Target target,
       BoundQuery source,
@@ -152,9 +151,10 @@ public sealed interface BoundChange {
 
   /// `ON CONFLICT`.
   ///
-  /// @param elements what the unique index is on, over the table's columns; empty if none is named
-  /// @param predicate of the index, over the table's columns; null for none
-  /// @param constraint named instead; null if none is
+  /// @param elements the key expressions of the unique index, over the table's columns; empty if
+  ///     none are given
+  /// @param predicate the index predicate, over the table's columns; null for none
+  /// @param constraint the constraint that is named instead; null for none
   /// @param update null for `DO NOTHING`
   record Conflict(
       Position at,
@@ -165,9 +165,9 @@ public sealed interface BoundChange {
 
   /// `DO UPDATE`.
   ///
-  /// @param assignments by ordinal, over the columns of the row that is there (with its stored
-  ///   value), and behind them those of the row that was to be inserted
-  /// @param where over the same; null for all
+  /// @param assignments by ordinal, over the columns of the existing row (with its stored value),
+  ///     followed by those of the proposed row
+  /// @param where a predicate over the same columns; null for all rows
   record ConflictUpdate(
       SortedMap<Integer, BoundExpression> assignments, @Nullable BoundExpression where) {}
 
@@ -185,8 +185,8 @@ public sealed interface BoundChange {
 
   /// `MERGE`.
   ///
-  /// @param source the rows of what is merged, `sourceWidth` columns, beside those of
-  ///   `target.stored`: NULLs where there is none
+  /// @param source `sourceWidth` columns of the merged rows, joined with the columns of
+  ///     `target.stored`, which are NULL if no row matches
   record Merge(Target target, BoundQuery source, int sourceWidth, List<When> whens)
       implements BoundChange {
     @Override
@@ -199,9 +199,9 @@ public sealed interface BoundChange {
       return true;
     }
 
-    /// `WHEN … THEN …`: of the clauses that are for a row the first counts.
+    /// `WHEN … THEN …`. The first clause that applies to a row is executed.
     ///
-    /// @param condition over the rows of the source; null for all
+    /// @param condition a predicate over the source rows; null for all rows
     public record When(boolean matched, @Nullable BoundExpression condition, Action action) {
       private void addComputed(List<@Nullable BoundExpression> all) {
         all.add(condition);
@@ -213,7 +213,7 @@ public sealed interface BoundChange {
       }
     }
 
-    /// What is done with a row.
+    /// The action of a `WHEN` clause.
     public sealed interface Action {}
 
     /// `DO NOTHING`.
@@ -229,8 +229,8 @@ public sealed interface BoundChange {
 
     /// `INSERT`.
     ///
-    /// @param values what each column of the table is given, over the rows of the source; null for
-    ///   what the system makes
+    /// @param values the value of each table column, over the source rows; null where the system
+    ///     generates it
     public record Add(List<@Nullable BoundExpression> values) implements Action {}
   }
 

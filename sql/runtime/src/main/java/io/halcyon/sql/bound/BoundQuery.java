@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A query whose names and types are decided: a tree of relational steps over sources.
+/// A query whose names and types are resolved: a tree of relational operators.
 public sealed interface BoundQuery {
   /// Returns the columns of the rows.
   List<OutputColumn> columns();
 
   /// A column of a query's result.
   ///
-  /// @param origin the table's column that it is; null if it is none, or nobody has looked
+  /// @param origin the table column that it comes from; null if there is none or it has not been
+  ///     determined
   record OutputColumn(String name, SqlType type, int modifier, @Nullable Origin origin) {
     public OutputColumn {
       type = type.implicitlyCollated();
@@ -25,7 +26,7 @@ public sealed interface BoundQuery {
     /// A column of a table, by OID and number.
     public record Origin(long table, int column) {}
 
-    /// Returns the fields of a type of rows.
+    /// Returns the fields of a composite type as columns.
     public static List<OutputColumn> fieldsOf(SqlType type) {
       return Lists.map(
           type.fields(), field -> new OutputColumn(field.name(), field.type(), field.modifier()));
@@ -35,7 +36,7 @@ public sealed interface BoundQuery {
       this(name, type, modifier, null);
     }
 
-    /// Returns the same with its origin.
+    /// Returns this column with an origin.
     public OutputColumn from(@Nullable Origin found) {
       return found == null ? this : new OutputColumn(name, type, modifier, found);
     }
@@ -54,24 +55,24 @@ public sealed interface BoundQuery {
 
   /// The rows of a table.
   ///
-  /// @param lock how those are locked that are returned; null if they are not
+  /// @param lock how the returned rows are locked; null if they are not
   record Scan(RelationDescriptor relation, List<OutputColumn> columns, @Nullable RowLock lock)
       implements BoundQuery {
-    /// Returns whether it has `FOR UPDATE` or the like.
+    /// Returns whether the scan has a locking clause such as `FOR UPDATE`.
     public boolean locks() {
       return lock != null && !lock.namedOnly();
     }
   }
 
-  /// The rows of functions that return sets, side by side.
+  /// The results of set-returning functions, side by side.
   record FunctionScan(List<OutputColumn> columns, List<BoundExpression> calls, boolean ordinality)
       implements BoundQuery {}
 
-  /// Each row of the left with those of the right for which a condition is true.
+  /// A join of two inputs.
   ///
-  /// @param condition over the columns of both; null for every pair
-  /// @param lateral whether the right is another query for each row of the left, which is the
-  ///   nearest of the rows around it
+  /// @param condition a predicate over the columns of both inputs; null for a cross join
+  /// @param lateral whether the right input is evaluated for each left row, which is then its
+  ///     nearest outer row
   record Join(
       Kind kind,
       BoundQuery left,
@@ -80,7 +81,7 @@ public sealed interface BoundQuery {
       boolean lateral,
       List<OutputColumn> columns)
       implements BoundQuery {
-    /// Which rows without a partner are kept, with NULLs in the place of one.
+    /// Determines which unmatched rows are retained and padded with NULLs.
     public enum Kind {
       INNER,
       LEFT,
@@ -88,7 +89,7 @@ public sealed interface BoundQuery {
       FULL
     }
 
-    /// Returns each row of the left with each of the right.
+    /// Returns the cross join of two inputs.
     public static Join cross(BoundQuery left, BoundQuery right) {
       return of(Kind.INNER, left, right, null, false);
     }
@@ -105,9 +106,9 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// The rows of two queries, put together.
+  /// `UNION`, `INTERSECT` or `EXCEPT`.
   ///
-  /// @param all whether rows that are not distinct count each
+  /// @param all whether duplicates are retained
   record SetOperation(
       Query.SetOperator operator,
       boolean all,
@@ -118,14 +119,14 @@ public sealed interface BoundQuery {
 
   /// The rows of a `WITH` query.
   record CommonTable(Definition definition, List<OutputColumn> columns) implements BoundQuery {
-    /// One table of a `WITH`, which all that read it share. Owned by the binding of its statement,
-    /// then immutable.
+    /// A common table expression, shared by all references to it. Owned by the binding of its
+    /// statement, then immutable.
     public static final class Definition {
       private final BoundQuery query;
       private final @Nullable Boolean materialized;
       private int references;
 
-      /// @param materialized null if nothing is said of it
+      /// @param materialized null if neither `MATERIALIZED` nor `NOT MATERIALIZED` is given
       public Definition(BoundQuery query, @Nullable Boolean materialized) {
         this.query = query;
         this.materialized = materialized;
@@ -146,33 +147,33 @@ public sealed interface BoundQuery {
         return table;
       }
 
-      /// Returns whether it is `MATERIALIZED`: no condition from outside is checked within.
+      /// Returns whether the table is `MATERIALIZED`, so that no predicate is pushed into it.
       public boolean fenced() {
         return Boolean.TRUE.equals(materialized);
       }
 
-      /// Returns whether it is as if its query stood wherever it is read.
+      /// Returns whether the query is inlined at each reference.
       public boolean inlined() {
         return !fenced() && (references == 1 || (materialized != null && Repeatable.is(query)));
       }
 
-      /// Returns how often it is read in the text.
+      /// Returns the number of references in the text.
       public int references() {
         return references;
       }
     }
   }
 
-  /// `WITH RECURSIVE`: the rows of `start`, then again and again those of `step` over the rows that
-  /// came last, until there are none.
+  /// `WITH RECURSIVE`: the rows of `start`, then those of `step` over the previous iteration's
+  /// rows, until an iteration returns none.
   ///
-  /// @param all whether rows that are not distinct from an earlier one count
-  /// @param working what `step` reads the last rows as
+  /// @param all whether duplicates of earlier rows are retained
+  /// @param working the work table through which `step` reads the previous iteration's rows
   record Recursion(
       BoundQuery start, BoundQuery step, boolean all, Working working, List<OutputColumn> columns)
       implements BoundQuery {}
 
-  /// The rows that a change within `WITH` returns. Its identity tells changes apart: each is made
+  /// The rows that a DML statement in `WITH` returns. Compared by identity: each statement runs
   /// once, however often it is read.
   final class Changed implements BoundQuery {
     private final String name;
@@ -183,7 +184,7 @@ public sealed interface BoundQuery {
       this.change = change;
     }
 
-    /// Returns what `WITH` calls it.
+    /// Returns its name in the `WITH` clause.
     public String name() {
       return name;
     }
@@ -198,8 +199,8 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// A work table: the last round of a recursion, or the outer rows of a decorrelated subquery. Its
-  /// identity tells work tables apart.
+  /// A work table: the last iteration of a recursion, or the outer rows of a decorrelated subquery.
+  /// Compared by identity.
   final class Working implements BoundQuery {
     private final List<OutputColumn> columns;
 
@@ -225,7 +226,7 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// Rows that are at hand when a statement is bound: a trigger's transition table.
+  /// Rows that already exist when a statement is bound: a trigger's transition table.
   record Given(String name, List<OutputColumn> columns, List<Batch> rows) implements BoundQuery {}
 
   /// The rows for which a condition is true.
@@ -236,8 +237,8 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// All rows of its input, which may have left out some that the reader is not to know of: nothing
-  /// from above may be evaluated within if it could tell of them
+  /// A security barrier. It returns all rows of its input, which may have filtered out rows that
+  /// the user must not see. No expression that could leak those rows may be pushed below it
   /// (docs/internals/catalog-and-ddl.md#row-level-security).
   record Barrier(BoundQuery input) implements BoundQuery {
     @Override
@@ -252,7 +253,7 @@ public sealed interface BoundQuery {
 
   /// One row for each group: its keys, then the aggregates.
   ///
-  /// @param keys without any there is one group, even of no rows
+  /// @param keys if empty, there is exactly one group, even for an empty input
   record Group(
       BoundQuery input,
       List<OutputColumn> columns,
@@ -260,12 +261,12 @@ public sealed interface BoundQuery {
       List<BoundExpression.Aggregate> aggregates)
       implements BoundQuery {}
 
-  /// The rows in several groupings at once, those of one after those of the other: in each row keys
-  /// that it is not grouped by are NULL. Columns: keys, aggregates, groupings.
+  /// An aggregation by several grouping sets, one set after the other. Keys outside a row's set are
+  /// NULL. The columns are the keys, the aggregates and the groupings.
   ///
-  /// @param keys of all sets
-  /// @param sets of keys, by number
-  /// @param groupings for each the keys that it asks about, by number
+  /// @param keys the keys of all sets
+  /// @param sets the key numbers of each set
+  /// @param groupings the key numbers that each `GROUPING` call tests
   record GroupingSets(
       BoundQuery input,
       List<OutputColumn> columns,
@@ -275,16 +276,16 @@ public sealed interface BoundQuery {
       List<List<Integer>> groupings)
       implements BoundQuery {}
 
-  /// Each row, with what window functions make of it and its neighbours as columns behind its own.
+  /// Each input row, with the results of window functions appended as columns.
   record Windows(
       BoundQuery input, List<OutputColumn> columns, List<BoundExpression.WindowCall> calls)
       implements BoundQuery {}
 
-  /// The rows in an order; of their columns the first ones are kept, those of `columns`.
+  /// The sorted input rows, truncated to their leading `columns`.
   record Sort(BoundQuery input, List<SortKey> keys, List<OutputColumn> columns)
       implements BoundQuery {}
 
-  /// Rows without those that are not distinct from one before.
+  /// The input rows without duplicates.
   record Distinct(BoundQuery input) implements BoundQuery {
     @Override
     public List<OutputColumn> columns() {
@@ -292,7 +293,7 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// Of rows that are equal in some columns the first.
+  /// The first row of each set of rows with equal keys.
   record DistinctOn(BoundQuery input, List<Integer> keys) implements BoundQuery {
     @Override
     public List<OutputColumn> columns() {
@@ -300,10 +301,10 @@ public sealed interface BoundQuery {
     }
   }
 
-  /// A part of the rows.
+  /// `LIMIT` and `OFFSET`.
   ///
-  /// @param count null for all
-  /// @param offset null for none
+  /// @param count null for no limit
+  /// @param offset null for no offset
   record Limit(BoundQuery input, @Nullable BoundExpression count, @Nullable BoundExpression offset)
       implements BoundQuery {
     @Override

@@ -5,14 +5,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Puts other expressions in the place of those in a subquery that look at the rows around it. What
-/// does not look there stays the same object, as what tells tables of a `WITH` apart must. For one
-/// subquery.
+/// Rewrites the correlated expressions of a subquery. Uncorrelated parts remain the same objects,
+/// because common table expressions are compared by identity. An instance serves one subquery.
 public final class InnerRewriting {
-  /// Says what takes the place of an expression.
+  /// Chooses the replacement of an expression.
   public interface Change {
-    /// @param levels how many levels up the rows around the subquery are from the expression
-    /// @return null to look at its operands
+    /// @param levels the number of query levels between the expression and the subquery's outer
+    ///     rows
+    /// @return null to descend into the expression's operands
     @Nullable BoundExpression of(BoundExpression expression, int levels);
   }
 
@@ -36,8 +36,7 @@ public final class InnerRewriting {
     return new InnerRewriting(change).query(query, 1);
   }
 
-  /// Returns the first aggregate in a query that belongs to the query right around it, though it is
-  /// called further in; null if there is none.
+  /// Returns the first aggregate in a query that belongs to the directly enclosing query, or null.
   public static BoundExpression.@Nullable OuterAggregate aggregateOfOuter(BoundQuery query) {
     BoundExpression.@Nullable OuterAggregate[] found = {null};
     var _ =

@@ -3,11 +3,11 @@ package io.halcyon.sql.bound;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Says that of some rows nobody will look at any but the first few in an order, so that others may
-/// be left out. They may come all the same, and all in any order.
+/// A hint that only the first few rows in an order are needed. The producer may omit the other
+/// rows, but need not, and may return rows in any order.
 ///
-/// @param keys over the rows' columns; each gives the same whenever it is asked
-/// @param count how many rows are looked at
+/// @param keys deterministic sort keys over the rows' columns
+/// @param count how many rows are needed
 public record Ranking(List<SortKey> keys, int count) {
   public Ranking {
     keys = List.copyOf(keys);
@@ -18,7 +18,7 @@ public record Ranking(List<SortKey> keys, int count) {
     return keys.stream().map(SortKey::expression).toList();
   }
 
-  /// Returns the same order, said by other expressions.
+  /// Returns this hint with its key expressions rewritten.
   public Ranking with(UnaryOperator<BoundExpression> change) {
     return new Ranking(
         keys.stream()

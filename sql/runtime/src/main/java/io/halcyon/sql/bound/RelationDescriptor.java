@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A table or view as the binder needs to know it.
+/// A table or view as the binder sees it.
 ///
-/// @param id the catalog's identity of it
-/// @param version of its schema, which plans are kept for
-/// @param kind what its rows are made of
-/// @param key where the columns of its primary key are; empty if it has none
-/// @param definition a view's query, to be bound in its place; null for others
-/// @param row null if its rows have no type of their own
+/// @param id its id in the catalog
+/// @param version the schema version for which cached plans are valid
+/// @param kind where its rows come from
+/// @param key the positions of the primary key's columns; empty if it has none
+/// @param definition a view's query, which the binder inlines; null for other relations
+/// @param row null if the relation has no row type
 public record RelationDescriptor(
     long id,
     long version,
@@ -38,7 +38,7 @@ public record RelationDescriptor(
     }
   }
 
-  /// What has the type of its rows that follows from its columns.
+  /// Creates a relation whose row type is derived from its columns.
   public RelationDescriptor(
       long id,
       long version,
@@ -60,7 +60,7 @@ public record RelationDescriptor(
         kind.computed() ? null : WholeRow.of(id, schema, name, columns));
   }
 
-  /// What has no primary key.
+  /// Creates a relation without a primary key.
   public RelationDescriptor(
       long id,
       long version,
@@ -72,7 +72,7 @@ public record RelationDescriptor(
     this(id, version, schema, name, columns, List.of(), kind, definition);
   }
 
-  /// Returns it with all columns hidden but the first so many that are not.
+  /// Returns a copy in which only the first `count` visible columns remain visible.
   public RelationDescriptor showing(int count) {
     List<Column> shown = new ArrayList<>();
     int left = count;
@@ -93,7 +93,8 @@ public record RelationDescriptor(
         row == null ? null : row.showing(count));
   }
 
-  /// Returns the columns as those of rows; hidden ones have a name that nothing can mean.
+  /// Returns the columns as output columns. Hidden ones get an empty name, which cannot be
+  /// referenced.
   public List<OutputColumn> outputs() {
     return columns.stream()
         .map(column ->
@@ -108,22 +109,22 @@ public record RelationDescriptor(
         columns, column -> column.hidden() && column.modifier() == TABLE_OID.modifier());
   }
 
-  /// What rows are made of.
+  /// Where a relation's rows come from.
   public enum Kind {
     /// Stored rows.
     TABLE,
     /// Stored rows of a query: a materialized view.
     MATERIALIZED,
-    /// The rows of a materialized view that nobody has stored yet; they cannot be read.
+    /// A materialized view that has not been populated and cannot be read.
     UNPOPULATED,
     /// The rows of a query.
     VIEW,
     /// Computed when they are read: system catalogs.
     VIRTUAL,
-    /// One row, made when it is read: where a sequence stands.
+    /// One row with a sequence's current state, computed when it is read.
     SEQUENCE;
 
-    /// Returns whether its rows are made when they are read.
+    /// Returns whether the rows are computed when they are read.
     public boolean computed() {
       return this == VIRTUAL || this == SEQUENCE;
     }
@@ -131,11 +132,11 @@ public record RelationDescriptor(
 
   /// A column.
   ///
-  /// @param hidden whether it can neither be named nor is part of `*`: the key of a table without a
-  ///   primary key
+  /// @param hidden whether the column cannot be referenced and is not part of `*`, such as the key
+  ///     of a table without a primary key
   public record Column(String name, SqlType type, int modifier, boolean notNull, boolean hidden) {}
 
-  /// Returns a table with the stored values of its rows as one column more.
+  /// Returns this table with the stored row value as an extra column.
   public RelationDescriptor withStoredValues() {
     List<Column> all = new ArrayList<>(columns);
     all.add(new Column("", Types.BYTEA, -1, true, true));

@@ -4,8 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Function;
 import java.util.Set;
 
-/// Tells whether a query gives the same, and does nothing else, however often it is run within a
-/// statement. Stateless.
+/// Determines whether a query or expression is deterministic within a statement: every evaluation
+/// has the same result and no side effects. Stateless.
 public final class Repeatable {
   private static final Set<String> IN_ANY_ORDER = Set.of("count", "min", "max");
 
@@ -15,8 +15,8 @@ public final class Repeatable {
     return !depends(query, true);
   }
 
-  /// Returns whether it also gives the same by whatever plan it is run: nothing in it depends on
-  /// the order in which rows come, as a `LIMIT` may.
+  /// Returns whether the query is deterministic under any plan: nothing in it depends on the order
+  /// of rows, as a `LIMIT` may.
   public static boolean byAnyPlan(BoundQuery query) {
     return is(query) && !mindsOrder(query);
   }
@@ -48,7 +48,8 @@ public final class Repeatable {
     return depends(query, false);
   }
 
-  /// Returns whether it has effects or, if that is asked too, reads rows that come and go.
+  /// Returns whether the query has side effects or, if `onPassingRows` is set, reads a work table
+  /// or the result of DML.
   private static boolean depends(BoundQuery query, boolean onPassingRows) {
     return switch (query) {
       case BoundQuery.Scan scan -> scan.lock() != null;

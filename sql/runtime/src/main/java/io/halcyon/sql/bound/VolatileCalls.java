@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// order unless two such calls can observe each other, as `nextval` and `currval` do. Not
 /// thread-safe.
 public final class VolatileCalls {
-  /// The names of the built-in functions whose result or effect depends on their place among the
-  /// calls of `nextval`.
+  /// The built-in functions whose result or effect depends on their order relative to calls of
+  /// `nextval`.
   public static final Set<String> SEQUENCE_READERS = Set.of("currval", "lastval", "setval");
 
-  /// Volatile, but nobody can tell how often they were called, or when.
+  /// These are volatile, but the number and order of their calls cannot be observed.
   private static final Set<String> RANDOM =
       Set.of("drandom", "gen_random_uuid", "uuid_generate_v1mc", "pg_random_bytes");
 
-  // A default is one call, in however many rows of VALUES it stands.
+  // A default counts as one call, however many rows of VALUES use it.
   private final Set<BoundExpression.Call> calls = Collections.newSetFromMap(Maps.fewByIdentity());
 
   private VolatileCalls() {}
 
-  /// Returns those of expressions; nulls are passed over.
+  /// Collects the volatile calls in expressions, skipping nulls.
   public static VolatileCalls in(List<? extends @Nullable BoundExpression> expressions) {
     return new VolatileCalls().and(expressions);
   }
@@ -40,7 +40,7 @@ public final class VolatileCalls {
     return found;
   }
 
-  /// Adds those of expressions.
+  /// Adds the volatile calls in more expressions.
   public VolatileCalls and(List<? extends @Nullable BoundExpression> expressions) {
     expressions.forEach(whole -> UserCalls.visit(whole, this::note));
     return this;
@@ -58,25 +58,26 @@ public final class VolatileCalls {
     return calls.isEmpty();
   }
 
-  /// Returns whether nobody can tell for how many rows they were made.
+  /// Returns whether the number of evaluations cannot be observed.
   public boolean leaveNoTrace() {
     return calls.stream().allMatch(call -> is(call, "clock_timestamp"));
   }
 
-  /// Returns whether none observes another, be it of the same row or not.
+  /// Returns whether no call observes another, in the same row or a different one.
   public boolean areIndependent() {
     return calls.stream().allMatch(call -> is(call, "nextval") || is(call, "clock_timestamp"))
         && !shareSequence();
   }
 
-  /// Returns whether one may observe another; users' functions are taken to observe anything.
+  /// Returns whether one call may observe another. User-defined functions are assumed to observe
+  /// anything.
   public boolean mayInteract() {
     return has("set_config") || (calls.size() > 1 && !areIndependent());
   }
 
-  /// Returns whether they pass values to each other through sequences or settings.
+  /// Returns whether the calls pass values to each other through sequences or settings.
   ///
-  /// @param usesSequences whether the user's function of an id does
+  /// @param usesSequences whether the user-defined function with a given id uses sequences
   public boolean shareState(IntPredicate usesSequences) {
     // Even stable functions see a setting.
     if (has("set_config")) {
@@ -95,7 +96,7 @@ public final class VolatileCalls {
     return shareSequence();
   }
 
-  /// Returns whether one may change what `currval` and `lastval` return.
+  /// Returns whether a call may change what `currval` and `lastval` return.
   public boolean mayAdvanceSequence() {
     return has("nextval") || has("setval") || hasUserCalls();
   }
@@ -104,7 +105,7 @@ public final class VolatileCalls {
     return calls.stream().anyMatch(call -> call.function().isOfUsers());
   }
 
-  /// Returns whether two calls of `nextval` may be of one sequence.
+  /// Returns whether two calls of `nextval` may use the same sequence.
   private boolean shareSequence() {
     List<BoundExpression.Call> takers = calls.stream().filter(call -> is(call, "nextval")).toList();
     Set<Long> sequences = new HashSet<>();

@@ -32,17 +32,17 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Values of object carriers as bytes, by type; what is carried as a number or truth is stored by
-/// the codec of rows itself. Stateless.
+/// Encodes values that are represented as objects. The row codec stores numbers and booleans
+/// itself. Stateless.
 ///
 /// | type | bytes |
 /// |---|---|
-/// | text and its kin, json | UTF-8 |
-/// | bytea | as they are |
-/// | tsvector, tsquery | as {@link SearchBytes} says |
-/// | inet, cidr | as {@link io.halcyon.sql.value.Network} says |
+/// | string types, json | UTF-8 |
+/// | bytea | unchanged |
+/// | tsvector, tsquery | see {@link SearchBytes} |
+/// | inet, cidr | see {@link io.halcyon.sql.value.Network} |
 /// | uuid | 16 |
-/// | vector | as {@link DenseVector#toBytes} says |
+/// | vector | see {@link DenseVector#toBytes} |
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
 /// | interval | months, days, microseconds |
 /// | timetz | microseconds, zone |
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// | ranges, multiranges | the bounds of each part: 0 or 1 for below or above all, else `2 (length + 1) + whether above \| bytes` |
 /// | arrays | dimensions, each length and lower bound, then each element: 0 for NULL, or `length + 1 \| bytes` |
 ///
-/// Numbers without a size are varints, zigzag where they have a sign.
+/// Numbers without a size are varints, zigzag-encoded if they are signed.
 public final class ValueCodec {
   private static final int FINITE = 0;
   private static final Set<String> OBJECTS =
@@ -80,7 +80,7 @@ public final class ValueCodec {
 
   private ValueCodec() {}
 
-  /// Returns whether values of a type can be written and read again. Rows cannot.
+  /// Returns whether values of a type can be encoded and decoded. Composite values cannot.
   public static boolean writes(SqlType type) {
     return type.isArray()
         ? writes(Types.elementOf(type))
@@ -186,7 +186,7 @@ public final class ValueCodec {
         head < 2 ? null : readAny(subtype, in.slice((int) (head / 2 - 1))), head % 2 == 1);
   }
 
-  /// Returns whether two values would be stored alike, which not all are that are equal.
+  /// Returns whether two values have the same encoding. Equal values may differ in it.
   public static boolean identical(SqlType type, @Nullable Object one, @Nullable Object other) {
     if (one == null
         || !one.equals(other)
@@ -201,7 +201,7 @@ public final class ValueCodec {
     return Arrays.equals(these.toBytes(), those.toBytes());
   }
 
-  /// Writes a value of any carrier.
+  /// Writes a value of any physical type.
   public static void writeAny(SqlType type, Object value, ByteSink out) {
     switch (value) {
       case Boolean truth -> out.octet(truth ? 1 : 0);
@@ -212,7 +212,7 @@ public final class ValueCodec {
     }
   }
 
-  /// Reads the value that all of `in` is.
+  /// Reads one value, which occupies all of `in`.
   public static Object read(SqlType type, ByteSource in) {
     if (type.isArray()) {
       return array(type, in);
@@ -280,7 +280,7 @@ public final class ValueCodec {
     return new SqlArray(elementType, lengths, lowerBounds, elements);
   }
 
-  /// Reads what {@link #writeAny} wrote; it is all of `in`.
+  /// Reads a value that {@link #writeAny} wrote, which occupies all of `in`.
   public static Object readAny(SqlType type, ByteSource in) {
     return switch (type.carrier()) {
       case BOOLEAN -> in.octet() != 0;

@@ -8,10 +8,10 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 /// @param column its `attnum`, or {@link #WHOLE}
 /// @param grantable whether the role has the grant option
 public record AclEntry(int grantor, int column, Privilege privilege, boolean grantable) {
-  /// Whoever owns the object at the time.
+  /// The grantor id that stands for the object's current owner.
   public static final int OWNER = 0;
 
-  /// The object itself.
+  /// The column number that stands for the whole object.
   public static final int WHOLE = 0;
 
   /// Returns a privilege on a whole object from its owner, without the grant option.
@@ -19,7 +19,7 @@ public record AclEntry(int grantor, int column, Privilege privilege, boolean gra
     return new AclEntry(OWNER, WHOLE, privilege, false);
   }
 
-  /// Returns whether it gives a privilege on a column, or on the {@link #WHOLE} object.
+  /// Returns whether this entry grants a privilege on a column, or on the {@link #WHOLE} object.
   public boolean covers(Privilege wanted, int wantedColumn) {
     return privilege == wanted && (column == WHOLE || column == wantedColumn);
   }

@@ -13,34 +13,36 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What routers of an earlier level of compatibility could not read of a catalog, or would lose
-/// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
+/// Rejects catalog contents that routers of an earlier cluster version could not read or would lose
+/// (docs/adr/0028). It checks the resulting descriptors, regardless of the statement that produced
+/// them. Stateless.
 public final class CatalogLevel {
-  /// The newest level that has brought anything to descriptors.
+  /// The newest cluster version that added anything to descriptors.
   static final int NEWEST = 15;
 
-  /// From this level on there are tablespaces.
+  /// The first cluster version with tablespaces.
   public static final int TABLESPACES = 15;
 
   private static final int VECTORS = 14;
   private static final int PARTITIONING = 14;
 
-  /// A schema may note the extension `pg_stat_statements`.
+  /// The first cluster version in which a schema may list the extension `pg_stat_statements`.
   public static final int STATEMENT_STATISTICS = 15;
 
   private static final int LOCAL_INDEXES = 13;
 
-  /// From this level on grants have rows of their own, changes are logged, and DDL tells readers
-  /// from writers.
+  /// The first cluster version in which grants have their own rows, changes are logged, and DDL
+  /// distinguishes readers from writers.
   public static final int INCREMENTAL = 12;
 
-  /// From this level on descriptors have collations.
+  /// The first cluster version in which descriptors have collations.
   public static final int COLLATIONS = 14;
 
   private static final int NESTED_TYPES = 11;
   private static final int EXTENSIONS = 11;
 
-  /// From this level on users' functions overload built-in ones in the bodies of others, too.
+  /// The first cluster version in which user-defined functions also overload built-in ones inside
+  /// function bodies.
   public static final int OVERLOADS = 11;
 
   private static final int LONG_CHAINS = 11;
@@ -49,10 +51,10 @@ public final class CatalogLevel {
   private static final int AGGREGATES = 14;
   private static final int BUILT_IN_TRIGGERS = 14;
 
-  /// From this level on transactions store a version with each row that they write.
+  /// The first cluster version in which transactions store a version with each row that they write.
   public static final int ROW_VERSIONS = 14;
 
-  /// From this level on a job may have a time zone that is given as a POSIX rule.
+  /// The first cluster version in which a job's time zone may be a POSIX rule.
   public static final int POSIX_ZONES = 14;
 
   private static final int RANGES = 9;
@@ -63,13 +65,13 @@ public final class CatalogLevel {
 
   private CatalogLevel() {}
 
-  /// Returns whether the cluster works at the level of databases. A router may find that in the
-  /// catalog before it has been told.
+  /// Returns whether the cluster version supports databases. A router may see that in the catalog
+  /// before it learns of the new version.
   public static boolean hasDatabases(ClusterLevel cluster, CatalogSnapshot committed) {
     return cluster.hasDatabases() || needsDatabases(committed);
   }
 
-  /// Requires that all routers can work with what a catalog is to become.
+  /// Checks that all routers support the new catalog.
   ///
   /// @throws SqlError 55000
   public static void require(ClusterLevel cluster, CatalogSnapshot before, CatalogSnapshot after) {
@@ -82,7 +84,7 @@ public final class CatalogLevel {
     require(cluster, before, Difference.written(Difference.between(before.whole(), after.whole())));
   }
 
-  /// Requires that they can work with some objects of a database.
+  /// Checks that all routers support the given objects.
   ///
   /// @throws SqlError 55000
   public static void require(
@@ -92,7 +94,7 @@ public final class CatalogLevel {
     }
   }
 
-  /// Requires that all routers know how checks, indexes and generated columns call functions.
+  /// Checks that all routers support function calls in checks, indexes and generated columns.
   ///
   /// @throws SqlError 55000
   public static void requireSealedCalls(ClusterLevel cluster) {
@@ -101,12 +103,12 @@ public final class CatalogLevel {
     }
   }
 
-  /// Returns whether all routers know that schemas list extensions.
+  /// Returns whether all routers support extension lists in schemas.
   public static boolean hasExtensions(ClusterLevel cluster) {
     return cluster.level() >= EXTENSIONS;
   }
 
-  /// Requires that all routers can call a function that has rows among its results.
+  /// Checks that all routers can call a function with composite values among its results.
   ///
   /// @throws SqlError 55000
   public static void requireRowResults(ClusterLevel cluster) {
@@ -119,7 +121,7 @@ public final class CatalogLevel {
     return objects.stream().mapToInt(CatalogLevel::of).max().orElse(0);
   }
 
-  /// Returns the error for what the cluster's level does not allow yet.
+  /// Returns the error for a feature that needs a newer cluster version.
   public static SqlError tooLow() {
     return new SqlError(
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -137,7 +139,7 @@ public final class CatalogLevel {
                     || role.privileges().containsKey(DatabaseDescriptor.FIRST_ID));
   }
 
-  /// Returns the level that an object is stored with a mark of; 0 if it needs none.
+  /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
       case TablespaceDescriptor _ -> TABLESPACES;
@@ -225,7 +227,8 @@ public final class CatalogLevel {
     };
   }
 
-  /// Returns whether an object has arrays of a domain, or rows with fields of domains or of rows.
+  /// Returns whether an object uses arrays of a domain, or composite types with domain or composite
+  /// fields.
   private static boolean nestsTypes(Descriptor object) {
     return switch (object) {
       case TableDescriptor table ->
@@ -258,7 +261,7 @@ public final class CatalogLevel {
     return type == Types.VECTOR_OID || type == Types.VECTOR.arrayOid();
   }
 
-  /// Earlier levels know four names, all of which mean code point order.
+  /// Earlier cluster versions know four collation names, all of which mean code point order.
   private static boolean hasCollations(Descriptor object) {
     return object instanceof CollationDescriptor
         || !CollationDescriptor.in(object).isEmpty()
@@ -300,7 +303,7 @@ public final class CatalogLevel {
         || trigger.events().contains(TriggerDescriptor.Event.TRUNCATE);
   }
 
-  /// Returns whether a type, by OID, is one whose values earlier levels cannot store.
+  /// Returns whether earlier cluster versions cannot store values of the type with this OID.
   private static boolean isNew(int type) {
     return Stream.of(Types.CITEXT, Types.TSVECTOR, Types.TSQUERY)
         .anyMatch(each -> each.oid() == type || each.arrayOid() == type);

@@ -23,22 +23,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One version of the catalog: the {@link #whole} of it, or what is seen {@link #in} one database,
-/// namely its own objects, the roles and the databases. Ids are the cluster's, so that the whole
-/// needs no database to find something by one; its names of schemas are the first database's.
+/// One version of the catalog: either the {@link #whole} catalog, or the part visible {@link #in}
+/// one database (its own objects, the roles and the databases). Ids are cluster-wide, so a lookup
+/// by id in the whole catalog needs no database. There, schema names resolve in the first database.
 ///
-/// Versions and scopes share their {@link CatalogObjects}, so deriving one costs only what changes.
+/// Versions and scopes share their {@link CatalogObjects}, so the cost of deriving one is
+/// proportional to the change.
 ///
-/// Immutable, but for what it works out when it is asked.
+/// Immutable, except for lazily computed caches.
 public final class CatalogSnapshot {
-  /// First id of what users make, as in PostgreSQL.
+  /// The first id of user-created objects, as in PostgreSQL.
   public static final int FIRST_USER_ID = 16_384;
 
-  /// In the place of a database's id: all of them.
+  /// The database id that stands for all databases.
   public static final int CLUSTER = 0;
 
   private final long version;
-  // Of the version as it was loaded, whatever has been put in since.
+  // The stored size of the version as it was loaded, ignoring later additions.
   public final long storedBytes;
   private final int scope;
   private final CatalogObjects objects;
@@ -47,10 +48,10 @@ public final class CatalogSnapshot {
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
   private final PartitionTrees partitions;
-  // The same version in other scopes, as far as they were asked for; all of them share this.
+  // Caches this version's snapshots for other scopes. All of them share the map.
   private final Map<Integer, CatalogSnapshot> scopes;
 
-  /// Makes the whole.
+  /// Creates a snapshot of the whole catalog.
   ///
   /// @param version counts the committed changes
   public CatalogSnapshot(long version, Collection<Descriptor> descriptors) {
@@ -104,7 +105,7 @@ public final class CatalogSnapshot {
     return in(CLUSTER);
   }
 
-  /// Returns the database whose schemas names mean.
+  /// Returns the database in which schema names resolve.
   public DatabaseDescriptor database() {
     return (DatabaseDescriptor) Objects.requireNonNull(find(databaseId()));
   }
@@ -113,14 +114,14 @@ public final class CatalogSnapshot {
     return scope == CLUSTER ? DatabaseDescriptor.FIRST_ID : scope;
   }
 
-  /// Returns the database of a name; null if there is none.
+  /// Returns the database with this name, or null.
   public @Nullable DatabaseDescriptor database(String name) {
     return name.equals(DatabaseDescriptor.MAINTENANCE_NAME)
         ? whole().database()
         : named(DatabaseDescriptor.class, ObjectName.DATABASES, name);
   }
 
-  /// Returns the database of a name.
+  /// Returns the database with this name.
   ///
   /// @throws SqlError 3D000 if there is none
   public DatabaseDescriptor requireDatabase(String name) {
@@ -147,12 +148,12 @@ public final class CatalogSnapshot {
     return version;
   }
 
-  /// Returns the same version with objects put in, new or in the place of others, and some gone.
+  /// Returns the same version with objects added, replaced or removed.
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
     return at(version, storedBytes, written, removed);
   }
 
-  /// As {@link #with}, but as another committed version.
+  /// Like {@link #with}, but returns another committed version.
   public CatalogSnapshot at(
       long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
     return new CatalogSnapshot(
@@ -205,14 +206,14 @@ public final class CatalogSnapshot {
     return Lists.map(Lists.filter(found, kind::isInstance), kind::cast);
   }
 
-  /// Returns the objects that have a name, themselves or for an index, by id.
+  /// Returns the objects that have this name or have an index with this name, by id.
   public List<Descriptor> holders(ObjectName name) {
     return Lists.filter(
         lookUp(Lookup.NAME, Lookup.hash(name.within(), name.name())),
         object -> ObjectName.of(object).contains(name));
   }
 
-  /// Of two with one name, which old releases allowed, the younger has it.
+  /// Old releases allowed two objects with the same name; the newer one wins.
   private <D> @Nullable D named(Class<D> kind, int within, String name) {
     for (Descriptor object : lookUp(Lookup.NAME, Lookup.hash(within, name)).reversed()) {
       if (kind.isInstance(object)
@@ -224,7 +225,7 @@ public final class CatalogSnapshot {
     return null;
   }
 
-  /// Returns the relations that have a name in a schema, themselves or for an index.
+  /// Returns the relations of a schema that have this name or have an index with this name.
   public List<Descriptor> relationsNamed(int schema, String name) {
     return Lists.filter(holders(new ObjectName(schema, name)), Relation.class::isInstance);
   }
@@ -241,18 +242,18 @@ public final class CatalogSnapshot {
     return Stream.concat(Stream.ofNullable(find(schema)), inSchema(schema).stream()).toList();
   }
 
-  /// Returns the objects that may have an index, constraint or storage number of an id.
+  /// Returns the objects that may have an index, constraint or storage id with this id.
   public List<Descriptor> withPart(int id) {
     return lookUp(Lookup.PART, id);
   }
 
-  /// See {@link Dependents#of}; none if there is no such object.
+  /// See {@link Dependents#of}; empty if there is no such object.
   public List<Descriptor> dependents(int id) {
     Descriptor object = find(id);
     return object == null ? List.of() : new Dependents(this).of(object);
   }
 
-  /// Returns whether a table or an index is stored under a number.
+  /// Returns whether a table or an index uses this storage id.
   public boolean leadsTo(int storage) {
     return withPart(storage).stream()
         .anyMatch(descriptor ->
@@ -261,7 +262,7 @@ public final class CatalogSnapshot {
                     || table.indexes().stream().anyMatch(i -> i.storage() == storage)));
   }
 
-  /// Returns all objects that are seen, by id. Not for DDL, whose cost must not grow with them.
+  /// Returns all visible objects, by id. Not for DDL, whose cost must not grow with their number.
   public Collection<Descriptor> all() {
     List<Descriptor> known = all;
     if (known == null) {
@@ -304,12 +305,12 @@ public final class CatalogSnapshot {
     return named(RoleDescriptor.class, ObjectName.ROLES, name);
   }
 
-  /// Returns the role whose rights everybody has.
+  /// Returns the role `PUBLIC`, whose privileges all roles have.
   public RoleDescriptor everybody() {
     return Objects.requireNonNullElse(role(RoleDescriptor.PUBLIC.name()), RoleDescriptor.PUBLIC);
   }
 
-  /// Returns all roles, {@link #everybody} among them.
+  /// Returns all roles, including {@link #everybody}.
   public Collection<RoleDescriptor> roles() {
     List<RoleDescriptor> known = roles;
     if (known == null) {
@@ -319,8 +320,8 @@ public final class CatalogSnapshot {
     return known;
   }
 
-  /// Returns a role with what it has of an object, which for a temporary one the stored role does
-  /// not list. The result must not be stored.
+  /// Returns a role with its grants on an object. The stored role does not list grants on temporary
+  /// objects, so the result must not be stored.
   public RoleDescriptor grantee(RoleDescriptor role, int object) {
     SchemaDescriptor schema = temporarySchemaOf(object);
     if (schema == null) {
@@ -352,8 +353,9 @@ public final class CatalogSnapshot {
 
   /// Returns the owner of an object, as a {@linkplain #grantee grantee}.
   ///
-  /// The first role's ownership of stored objects is not recorded, so it has all that no other role
-  /// lists. A temporary object whose owner has been dropped has {@link #everybody} in its place.
+  /// The first role's ownership of stored objects is not recorded, so it owns every object that no
+  /// other role lists. A temporary object whose owner has been dropped belongs to {@link
+  /// #everybody}.
   public RoleDescriptor owner(int object) {
     for (RoleDescriptor role : grantees(object)) {
       if (role.owns().contains(object)) {
@@ -365,11 +367,11 @@ public final class CatalogSnapshot {
         : (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
   }
 
-  /// Returns the role as which a table calls a function when it does so for its owner.
+  /// Returns the role that a function runs as when a table calls it on behalf of its owner.
   ///
-  /// Releases up to 0.2.0 recorded no owner for a table that was restored by itself, and such a
-  /// table cannot be told from one of the first role. So a table without a recorded owner lends no
-  /// privileges to a plain role's function, which runs as that role.
+  /// Releases up to 0.2.0 recorded no owner for an individually restored table, so such a table is
+  /// indistinguishable from a table of the first role. A table without a recorded owner therefore
+  /// lends no privileges to a non-superuser's function, which runs as its own owner.
   public RoleDescriptor callerFor(int table, int function) {
     RoleDescriptor owner = owner(table);
     if (owner.id() != RoleDescriptor.FIRST.id() || owner.owns().contains(table)) {
@@ -379,7 +381,7 @@ public final class CatalogSnapshot {
     return author.is(RoleDescriptor.Attribute.SUPERUSER) ? owner : author;
   }
 
-  /// Returns the name of a schema that is there.
+  /// Returns the name of an existing schema.
   public String schemaName(int id) {
     return find(id) instanceof SchemaDescriptor schema ? schema.name() : "?";
   }
@@ -388,7 +390,7 @@ public final class CatalogSnapshot {
     return named(Relation.class, schema, name);
   }
 
-  /// Returns the table that has an index of a name.
+  /// Returns the table that has an index with this name.
   public @Nullable TableDescriptor tableOfIndex(int schema, String name) {
     for (Descriptor object : relationsNamed(schema, name).reversed()) {
       if (object instanceof TableDescriptor table && table.index(name) != null) {
@@ -398,7 +400,7 @@ public final class CatalogSnapshot {
     return null;
   }
 
-  /// Returns the type of a name that users have made; null if there is none.
+  /// Returns the user-defined type with this name, or null.
   public @Nullable OwnType ownType(int schema, String name) {
     return named(OwnType.class, schema, name);
   }
@@ -407,7 +409,7 @@ public final class CatalogSnapshot {
     return named(CollationDescriptor.class, schema, name);
   }
 
-  /// Returns the tables with columns of a type, or of what is made of it.
+  /// Returns the tables with columns of a type, or of a type derived from it.
   public List<TableDescriptor> having(OwnType type) {
     List<TableDescriptor> having = new ArrayList<>();
     for (Descriptor other : new Dependents(this).of(type)) {
@@ -418,7 +420,7 @@ public final class CatalogSnapshot {
     return having;
   }
 
-  /// Returns a type, built in or not; null if there is none of that OID.
+  /// Returns the built-in or user-defined type with this OID, or null.
   public @Nullable SqlType findType(int oid) {
     if (RowTypes.relation(oid) != 0) {
       return RowTypes.find(oid, this);
@@ -428,13 +430,13 @@ public final class CatalogSnapshot {
     return own == null || find(own.definition()) == null ? builtIn : own.type();
   }
 
-  /// Returns the user-defined type that an OID means, or arrays of which it means; else null.
+  /// Returns the user-defined type that has this OID or whose array type has it, or null.
   public @Nullable OwnType definitionOf(int oid) {
     CatalogObjects.ResolvedType own = objects.type(oid);
     return own == null ? null : (OwnType) find(own.definition());
   }
 
-  /// Returns the types and functions of a database that texts may name, by id.
+  /// Returns the types and functions of a database that the SQL texts may reference, by id.
   List<Descriptor> namedIn(List<String> texts, int database) {
     Map<Integer, Descriptor> found = new TreeMap<>();
     for (String word : Words.in(texts)) {
@@ -444,12 +446,12 @@ public final class CatalogSnapshot {
     return found.values().stream().filter(each -> databaseOf(each) == database).toList();
   }
 
-  /// Returns a type that is there.
+  /// Returns a type that must exist.
   public SqlType type(int oid) {
     return Objects.requireNonNull(findType(oid), () -> "no type " + oid);
   }
 
-  /// Returns a table that is there.
+  /// Returns a table that must exist.
   public TableDescriptor table(int id) {
     if (find(id) instanceof TableDescriptor table) {
       return table;
@@ -479,7 +481,7 @@ public final class CatalogSnapshot {
     return owned;
   }
 
-  /// Returns whether a table of this catalog is the same in a later one.
+  /// Returns whether a table is unchanged in a later snapshot.
   public boolean sameTable(int id, CatalogSnapshot later) {
     return version == later.version || table(id).equals(later.find(id));
   }
@@ -489,7 +491,8 @@ public final class CatalogSnapshot {
     return only(TableDescriptor.class, lookUp(Lookup.FOREIGN_KEY, table));
   }
 
-  /// Returns the tables that foreign keys may lead to when the rows of one change, itself included.
+  /// Returns the tables that DML on a table may reach through foreign keys, including the table
+  /// itself.
   public Set<Integer> reachedFrom(int table) {
     Set<Integer> reached = new TreeSet<>();
     Set<Integer> changing = new HashSet<>(Set.of(table));
@@ -526,8 +529,8 @@ public final class CatalogSnapshot {
     };
   }
 
-  /// Returns a type of an earlier catalog with the labels or fields that it has in this one, if
-  /// any. Values of enums that are held stay what they are, since places never change.
+  /// Returns a type from an earlier snapshot with its labels or fields in this snapshot, if it
+  /// still exists. Enum values in memory stay valid, because label positions never change.
   public SqlType current(SqlType type) {
     SqlType now = type.isAlterable() ? findType(type.oid()) : null;
     return now == null ? type : now.declaredAs(type.domain());

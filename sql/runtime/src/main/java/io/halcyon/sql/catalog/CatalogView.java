@@ -21,19 +21,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One version of the catalog along a search path: what names mean in a session.
+/// Resolves a session's names against one catalog version and a search path.
 public final class CatalogView implements Catalog {
   private static final String SYSTEM = "pg_catalog";
 
   private final CatalogSnapshot snapshot;
   private final List<String> searchPath;
   private final Map<String, Map<String, RelationDescriptor>> virtual;
-  // The view whose query the names of relations are from; null for a statement's own.
+  // The view whose query contains the relation names; null for a statement's own text.
   private final @Nullable Relation inside;
   private final boolean sealed;
 
-  /// @param searchPath names of schemas; those that there are not are passed over
-  /// @param virtual relations that are computed, by schema and name
+  /// @param searchPath schema names; those that do not exist are skipped
+  /// @param virtual the virtual relations, by schema and name
   public CatalogView(
       CatalogSnapshot snapshot,
       List<String> searchPath,
@@ -54,14 +54,16 @@ public final class CatalogView implements Catalog {
     this.sealed = sealed;
   }
 
-  /// Returns what names mean in the functions of checks and indexes. These have `public` on their
-  /// path unasked, so it adds no overloads: whoever may make one there would decide for them.
+  /// Returns the resolver for functions that checks and indexes call. Their path includes `public`
+  /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
+  /// could change their results.
   public CatalogView sealed() {
     return new CatalogView(snapshot, searchPath, virtual, inside, true);
   }
 
-  /// Returns what names mean in the query of a view, materialized or not. Its reader's search path
-  /// must not lead it to other tables: nobody asks whether he may read those.
+  /// Returns the resolver for the query of a view or materialized view. The reader's search path
+  /// must not redirect the query to other tables, because the reader's privileges on those are not
+  /// checked.
   public CatalogView inside(Relation view) {
     return new CatalogView(snapshot, searchPath, virtual, view, sealed);
   }
@@ -90,7 +92,7 @@ public final class CatalogView implements Catalog {
         && found.has(ViewDescriptor.BARRIER);
   }
 
-  /// Returns the stored relation that a view has by a name.
+  /// Returns the stored relation that a name in a view's query refers to.
   private @Nullable RelationDescriptor used(Relation view, List<String> name) {
     Relation.Found found = view.names().get(Relation.written(name));
     for (int id : view.uses()) {
@@ -98,7 +100,7 @@ public final class CatalogView implements Catalog {
         if (found != null && found.id() == id) {
           return snapshot.described(used).showing(found.columns());
         }
-        // Views that were made before names were kept go by those that their tables have now.
+        // Views created before names were recorded use the current names of their tables.
         if (view.names().isEmpty() && used.name().equals(name.getLast())) {
           return snapshot.described(used);
         }
@@ -107,7 +109,7 @@ public final class CatalogView implements Catalog {
     return null;
   }
 
-  /// The system's own names come first, unless the path says otherwise.
+  /// The temporary schema and `pg_catalog` come first, unless the path lists them.
   private static List<String> withSystem(List<String> path, CatalogSnapshot snapshot) {
     List<String> whole = new ArrayList<>();
     String temporary = SchemaDescriptor.TEMPORARY.name();
@@ -147,7 +149,7 @@ public final class CatalogView implements Catalog {
         return snapshot.described(found);
       }
     }
-    // Tools name the schema that they have created the extension in.
+    // Tools qualify the view with the schema in which they created the extension.
     return name.size() > 1 && Extension.hasView(last) && hasSchema(name.get(name.size() - 2))
         ? virtual.getOrDefault(SYSTEM, Map.of()).get(last)
         : null;
@@ -178,7 +180,7 @@ public final class CatalogView implements Catalog {
     };
   }
 
-  /// Returns what is stored under a name: a table, view or sequence; null if nothing is.
+  /// Returns the table, view or sequence with this name, or null.
   public @Nullable Relation find(List<String> name) {
     for (String schema : schemas(name)) {
       Relation found = stored(schema, name.getLast());
@@ -189,7 +191,7 @@ public final class CatalogView implements Catalog {
     return null;
   }
 
-  /// Returns the table that has an index of a name; null if there is none.
+  /// Returns the table that has an index with this name, or null.
   public @Nullable TableDescriptor tableOfIndex(List<String> name) {
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
@@ -202,7 +204,7 @@ public final class CatalogView implements Catalog {
     return null;
   }
 
-  /// Returns the schema in which a new object of a name is made.
+  /// Returns the schema in which a new object with this name is created.
   ///
   /// @throws SqlError if there is no such schema
   public SchemaDescriptor schemaForNew(List<String> name) {
@@ -234,7 +236,7 @@ public final class CatalogView implements Catalog {
   @Override
   public @Nullable SqlType type(List<String> name) {
     SqlType builtIn = Catalog.BUILT_IN.type(name);
-    // Users had types of these names before they were built in.
+    // User-defined types with these names may predate the built-in ones.
     if (builtIn != null
         && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
             && ownType(name) != null)) {
@@ -247,7 +249,7 @@ public final class CatalogView implements Catalog {
     if (find(name) instanceof Descriptor relation) {
       return RowTypes.of(relation, snapshot);
     }
-    // As PostgreSQL names the types of arrays.
+    // PostgreSQL names an array type with a leading underscore.
     List<String> element = new ArrayList<>(name);
     element.set(name.size() - 1, name.getLast().substring(1));
     boolean array = name.getLast().startsWith("_") && !element.getLast().isEmpty();
@@ -270,7 +272,7 @@ public final class CatalogView implements Catalog {
         : found;
   }
 
-  /// Returns the user's collation that a name means; null if it means none.
+  /// Returns the user-defined collation with this name, or null.
   public @Nullable CollationDescriptor ownCollation(List<String> name) {
     if (Catalog.BUILT_IN.collation(name) != null) {
       return null;
@@ -293,7 +295,7 @@ public final class CatalogView implements Catalog {
         : Catalog.BUILT_IN.collationName(oid);
   }
 
-  /// Returns the name of a collation as SQL, with its schema unless it is found without.
+  /// Returns the name of a collation as SQL, schema-qualified unless the search path finds it.
   public String collationText(int oid) {
     return snapshot.find(oid) instanceof CollationDescriptor own
             && !own.equals(ownCollation(List.of(own.name())))
@@ -307,7 +309,7 @@ public final class CatalogView implements Catalog {
     return stored == null ? null : stored.refreshed();
   }
 
-  /// Returns the type of a name that users have made; null if there is none.
+  /// Returns the user-defined type with this name, or null.
   public @Nullable OwnType ownType(List<String> name) {
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
@@ -326,7 +328,7 @@ public final class CatalogView implements Catalog {
       return Lists.map(own, each -> snapshot.routines().of(each.id()).signature());
     }
     List<Function> builtIn = Catalog.BUILT_IN.functions(name);
-    // Dumps name what an extension adds to a built-in function with the extension's schema.
+    // Dumps qualify an extension's overloads of a built-in function with the extension's schema.
     return builtIn.isEmpty() ? Extension.overloads(name.getLast()) : builtIn;
   }
 
@@ -335,16 +337,17 @@ public final class CatalogView implements Catalog {
     return overloads(name, null);
   }
 
-  /// Returns those for a name in the body of a function: see {@link Routines#mayOverload}.
+  /// Returns the overloads of a name in a function body; see {@link Routines#mayOverload}.
   ///
-  /// @param caller null outside of any
+  /// @param caller null outside a function
   public List<Function> overloads(List<String> name, @Nullable FunctionDescriptor caller) {
     List<Function> builtIn = Catalog.BUILT_IN.functions(name);
     Routines routines = snapshot.routines();
     if (builtIn.isEmpty() || routines.isEmpty()) {
       return functions(name);
     }
-    // An extension's functions stand for what its users would have had to install: theirs go first.
+    // An extension's built-in functions replace ones that users would have installed, so
+    // user-defined functions take precedence.
     int systemAt =
         name.size() > 1 || Extension.ofFunctions(name.getLast()) != null
             ? searchPath.size()
@@ -366,9 +369,9 @@ public final class CatalogView implements Catalog {
     return function.isOfUsers() ? snapshot.routines().of(function.id()).descriptor().schema() : 0;
   }
 
-  /// Returns the users' functions that a call in a stored text may mean, in the order of the path;
-  /// none if the name is a built-in one's. Else whoever may make functions could change what stored
-  /// texts mean, and be handed what a view hides.
+  /// Returns the user-defined functions that a call in stored SQL may resolve to, in search path
+  /// order. Returns none for the name of a built-in function: otherwise any role that may create
+  /// functions could change the meaning of stored SQL and receive the data that a view hides.
   public List<FunctionDescriptor> ownFunctions(List<String> name) {
     boolean none =
         snapshot.routines().isEmpty()
@@ -376,8 +379,8 @@ public final class CatalogView implements Catalog {
     return none ? List.of() : alongPath(name);
   }
 
-  /// Returns the users' functions of a name, be it a built-in one's or not. Each hides those with
-  /// the same arguments that come later in the path.
+  /// Returns the user-defined functions with this name, even if a built-in function has it too.
+  /// Each hides those with the same arguments later in the path.
   public List<FunctionDescriptor> madeFunctions(List<String> name) {
     Map<List<Integer>, FunctionDescriptor> visible = new LinkedHashMap<>();
     alongPath(name).forEach(each -> visible.putIfAbsent(each.argumentTypes(), each));

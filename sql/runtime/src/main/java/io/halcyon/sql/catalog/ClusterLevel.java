@@ -1,10 +1,10 @@
 package io.halcyon.sql.catalog;
 
-/// What all processes of the cluster understand.
+/// Reports the cluster version, which all processes of the cluster support.
 public interface ClusterLevel {
-  /// Returns the level of compatibility that the cluster works at (docs/adr/0028).
+  /// Returns the current cluster version (docs/adr/0028).
   int level();
 
-  /// Returns whether all routers know of databases: not while the cluster works at an older level.
+  /// Returns whether all routers support databases, which is false at older cluster versions.
   boolean hasDatabases();
 }

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A database: schemas that its sessions see, and others do not (docs/adr/0071).
+/// A database: a set of schemas that only its own sessions see (docs/adr/0071).
 ///
-/// @param ofEverybody what `PUBLIC` may do with it. That is not kept with the role, since the first
-///   database grants it without anything being stored
-/// @param settings that its sessions begin with, by the id of their role; those of all are under
-///   that of {@link RoleDescriptor#PUBLIC}
-/// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} though that is
-///   not stored
-/// @param collation the default of its texts; null for code points
-/// @param tablespace id of the default one of its tables; 0 for `pg_default`
+/// @param ofEverybody the privileges of `PUBLIC` on it. They are not stored with the role, because
+///     the first database grants them without anything being stored
+/// @param settings the initial session settings, by role id; those for all roles are under the id
+///     of {@link RoleDescriptor#PUBLIC}
+/// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} although that is
+///     not stored
+/// @param collation the default collation; null for code point order
+/// @param tablespace the id of the default tablespace; 0 for `pg_default`
 public record DatabaseDescriptor(
     int id,
     String name,
@@ -34,13 +34,13 @@ public record DatabaseDescriptor(
   /// PostgreSQL's OID of `postgres`.
   public static final int FIRST_ID = 5;
 
-  /// Another name of the first database: tools connect to it in order to make their own.
+  /// An alias of the first database, to which tools connect in order to create their own.
   public static final String MAINTENANCE_NAME = "postgres";
 
-  /// What everybody may do with a new one.
+  /// The privileges of `PUBLIC` on a new database.
   public static final Set<Privilege> OPEN = Set.of(Privilege.CONNECT, Privilege.TEMPORARY);
 
-  /// The one that is there without being made, and stays.
+  /// The built-in database, which always exists.
   public static final DatabaseDescriptor FIRST =
       new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0);
 
@@ -49,12 +49,12 @@ public record DatabaseDescriptor(
     settings = Map.copyOf(settings);
   }
 
-  /// Returns a new one.
+  /// Returns a new database with default settings.
   public static DatabaseDescriptor of(int id, String name) {
     return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0);
   }
 
-  /// Returns the error for a name that none has.
+  /// Returns the error for an unknown database name.
   public static SqlError missing(String name) {
     return new SqlError(
         SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist".formatted(name));
@@ -91,7 +91,7 @@ public record DatabaseDescriptor(
         tablespace);
   }
 
-  /// Returns the settings that are for a role by itself.
+  /// Returns the settings that are specific to a role.
   public Map<String, String> settingsOf(RoleDescriptor role) {
     return settings.getOrDefault(role.id(), Map.of());
   }

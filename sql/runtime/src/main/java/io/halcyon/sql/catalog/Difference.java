@@ -6,13 +6,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An object that two versions of the catalog do not have alike.
+/// An object that differs between two catalog versions.
 ///
-/// @param old null if it is new
-/// @param now null if it is gone
+/// @param old null if the object was created
+/// @param now null if the object was dropped
 public record Difference(@Nullable Descriptor old, @Nullable Descriptor now) {
 
-  /// Returns all, by id. Objects that the versions share are not visited.
+  /// Returns all differences, by id. Objects that the versions share are not visited.
   public static List<Difference> between(CatalogSnapshot before, CatalogSnapshot after) {
     List<Difference> found = new ArrayList<>();
     for (int id : before.changedIds(after)) {
@@ -28,22 +28,22 @@ public record Difference(@Nullable Descriptor old, @Nullable Descriptor now) {
     return differences.stream().map(Difference::now).filter(Objects::nonNull).toList();
   }
 
-  /// Returns the old and the new object, as far as they exist.
+  /// Returns the old and the new descriptor, where they exist.
   public Stream<Descriptor> versions() {
     return Stream.concat(Stream.ofNullable(old), Stream.ofNullable(now));
   }
 
-  /// Returns the object as it was last.
+  /// Returns the most recent descriptor of the object.
   public Descriptor latest() {
     return Objects.requireNonNull(now == null ? old : now);
   }
 
-  /// Returns a changed role as it was; without grants if it is new.
+  /// Returns the old version of a changed role; without grants if the role was created.
   public RoleDescriptor oldRole() {
     return old instanceof RoleDescriptor role ? role : ((RoleDescriptor) latest()).withoutObjects();
   }
 
-  /// Returns a changed role as it is; without grants if it is gone.
+  /// Returns the new version of a changed role; without grants if the role was dropped.
   public RoleDescriptor newRole() {
     return now instanceof RoleDescriptor role ? role : ((RoleDescriptor) latest()).withoutObjects();
   }

@@ -17,21 +17,22 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An index of a table; its rows themselves are the primary one.
+/// An index of a table. The table's rows form the primary index.
 ///
 /// @param id its OID
-/// @param number in the keys of its entries; that of the primary index is {@link #PRIMARY}
-/// @param constraint whether it is there for a constraint of its name
-/// @param parts what its keys are made of, before the columns of the primary key
-/// @param include ids of further columns that entries hold
-/// @param predicate condition of the rows that it has, as SQL; null for all
-/// @param partFrom the first of the parts whose values decide an entry's shard
-/// @param partCount how many do, one after the other. If they are the columns by which rows are
-///   distributed, entries are where their rows are (the index is *local*), else it is *global*
-/// @param storage the number of the keys of its entries; 0 for that of its table
-/// @param deferrable whether rows of one transaction may violate its constraint for a while
-/// @param declared the columns of a primary key as they were written, if `DISTRIBUTE BY` has given
-///   its parts another order; else none
+/// @param number its number in the keys of its entries; {@link #PRIMARY} for the primary index
+/// @param constraint whether it backs a constraint of the same name
+/// @param parts the key parts, which precede the columns of the primary key
+/// @param include the ids of further columns that entries store
+/// @param predicate the predicate of a partial index, as SQL; otherwise null
+/// @param partFrom the first of the parts that determine an entry's shard
+/// @param partCount the number of consecutive parts that determine the shard. If they are the
+///     table's shard key, entries are colocated with their rows (the index is *local*); otherwise
+///     it is *global*
+/// @param storage the storage id of its entries; 0 for that of its table
+/// @param deferrable whether a transaction may violate its constraint temporarily
+/// @param declared the columns of a primary key in declaration order, if `DISTRIBUTE BY` has
+///     reordered its parts; otherwise empty
 /// @param local whether it was created `WITH (local)`, and so is local whatever its parts are
 public record IndexDescriptor(
     int id,
@@ -61,7 +62,7 @@ public record IndexDescriptor(
     declared = List.copyOf(Objects.requireNonNullElse(declared, List.of()));
   }
 
-  /// An index whose entries are under its table's number.
+  /// Creates an index whose entries use the table's storage id.
   public IndexDescriptor(
       int id,
       int number,
@@ -97,25 +98,25 @@ public record IndexDescriptor(
         false);
   }
 
-  /// How far a schema change has come with it.
+  /// The state of the index during an online schema change.
   public enum State {
-    /// Entries are removed with their rows, and never made.
+    /// Entries are deleted with their rows, but never inserted.
     DELETE_ONLY,
-    /// Entries are kept, and not read: older rows may lack theirs.
+    /// Entries are maintained but not read, because older rows may lack theirs.
     WRITE_ONLY,
-    /// All is there.
+    /// The index is complete and readable.
     PUBLIC
   }
 
   /// A part of the key.
   ///
-  /// @param column its id; 0 for an expression
-  /// @param expression as SQL; null for a column
-  /// @param type OID of an expression's type; 0 for a column
-  /// @param terms what an inverted index takes of its values; null in an ordered index
-  /// @param exclusion null unless the index is that of an exclusion constraint
-  /// @param vector null unless it is the one part of a vector index, which is inverted
-  /// @param collation null for that of the column, or for an expression in code point order
+  /// @param column the column id; 0 for an expression
+  /// @param expression the expression as SQL; null for a column
+  /// @param type the OID of an expression's type; 0 for a column
+  /// @param terms how an inverted index extracts terms from values; null in an ordered index
+  /// @param exclusion null unless the index backs an exclusion constraint
+  /// @param vector null unless this is the single part of a vector index, which is inverted
+  /// @param collation null for the column's collation, or for code point order in an expression
   public record Part(
       int column,
       @Nullable String expression,
@@ -158,18 +159,18 @@ public record IndexDescriptor(
           0, text, newType, descending, nullsFirst, terms, exclusion, vector, collation);
     }
 
-    /// Returns it as a part of an inverted index.
+    /// Returns this part for an inverted index.
     public Part inverted(OperatorClass by) {
       return new Part(column, expression, type, descending, nullsFirst, by, null, null, collation);
     }
 
-    /// Returns it as the part of a vector index.
+    /// Returns this part for a vector index.
     public Part clustered(OperatorClass by, VectorIndexOptions options) {
       return new Part(
           column, expression, type, descending, nullsFirst, by, null, options, collation);
     }
 
-    /// Returns it as a part of an exclusion constraint.
+    /// Returns this part for an exclusion constraint.
     public Part excluding(Exclusion by) {
       return new Part(column, expression, type, descending, nullsFirst, null, by, null, collation);
     }
@@ -193,7 +194,7 @@ public record IndexDescriptor(
       if (column != 0) {
         return table.columnById(column).sqlType();
       }
-      // Shards know of users' types only those of columns.
+      // Shards know only those user-defined types that columns have.
       return Stream.concat(
               Stream.ofNullable(Types.find(type)),
               table.columns().stream().map(ColumnDescriptor::sqlType))
@@ -215,13 +216,14 @@ public record IndexDescriptor(
     return number == PRIMARY;
   }
 
-  /// Returns whether it has an entry for each term of a row, where an ordered index has one for the
-  /// row. Their keys are `term | primary key`, in which `partFrom` and `partCount` count.
+  /// Returns whether the index has an entry for each term of a row, rather than one entry for the
+  /// row. The keys are `term | primary key`, and `partFrom` and `partCount` refer to that layout.
   public boolean inverted() {
     return parts.getFirst().terms() != null;
   }
 
-  /// Returns the options of a vector index, whose one term for a row is a list; null for others.
+  /// Returns the options of a vector index, in which a row's only term is its list; null for other
+  /// indexes.
   public @Nullable VectorIndexOptions vector() {
     return parts.getFirst().vector();
   }
@@ -255,12 +257,12 @@ public record IndexDescriptor(
     return local && partFrom == parts.size() ? partCount : 0;
   }
 
-  /// Returns whether it is there for an exclusion constraint.
+  /// Returns whether the index backs an exclusion constraint.
   public boolean excludes() {
     return parts.getFirst().exclusion() != null;
   }
 
-  /// Returns its parts in the order in which they were written.
+  /// Returns the parts in declaration order.
   public List<Part> written() {
     return parts.stream()
         .sorted(
@@ -271,12 +273,12 @@ public record IndexDescriptor(
         .toList();
   }
 
-  /// Returns {@link #columns} in the order in which they were written.
+  /// Returns {@link #columns} in declaration order.
   public List<Integer> writtenColumns() {
     return written().stream().map(Part::column).toList();
   }
 
-  /// Returns whether the same values are equal in its keys as in the table's columns.
+  /// Returns whether the index keys and the table's columns agree on which values are equal.
   public boolean equatesLikeColumns(TableDescriptor table) {
     return parts.stream().allMatch(part -> part.typeIn(table).equatesLike(part.declaredIn(table)));
   }
@@ -297,15 +299,15 @@ public record IndexDescriptor(
         .toList();
   }
 
-  /// Returns it with the types of its expressions found anew.
+  /// Returns a copy with the types of its expressions recomputed.
   ///
-  /// @param typeOf the OID of the type of an expression, which is given as SQL
+  /// @param typeOf maps the SQL of an expression to the OID of its type
   public IndexDescriptor withPartTypes(ToIntFunction<String> typeOf) {
     return withExpressions(
         (part, text) -> part.withExpression(text, typeOf.applyAsInt(text)), predicate);
   }
 
-  /// Returns it with other texts for its expressions and its predicate.
+  /// Returns a copy with the SQL of its expressions and its predicate rewritten.
   public IndexDescriptor respelled(UnaryOperator<String> respelled) {
     return withExpressions(
         (part, text) -> part.withExpression(respelled.apply(text), part.type()),
@@ -337,7 +339,7 @@ public record IndexDescriptor(
     return with(name, parts, predicate, text, storage);
   }
 
-  /// Returns the same index with its entries under another number; 0 for that of its table.
+  /// Returns a copy with another storage id; 0 for that of its table.
   public IndexDescriptor storedUnder(int newStorage) {
     return with(name, parts, predicate, comment, newStorage);
   }
@@ -369,7 +371,7 @@ public record IndexDescriptor(
         local);
   }
 
-  /// Returns the same index as a constraint's.
+  /// Returns a copy that backs a constraint.
   public IndexDescriptor asConstraint(boolean mayWait, boolean waits) {
     return new IndexDescriptor(
         id,
@@ -392,12 +394,12 @@ public record IndexDescriptor(
         local);
   }
 
-  /// Returns whether no two rows have the same key at any time.
+  /// Returns whether keys are unique at all times, even within a transaction.
   public boolean alwaysUnique() {
     return unique && !deferrable;
   }
 
-  /// Returns an index like it for another table, without entries.
+  /// Returns an equivalent, empty index for another table.
   ///
   /// @param columns maps column ids to that table's
   public IndexDescriptor copy(int newId, int newNumber, IntUnaryOperator columns) {

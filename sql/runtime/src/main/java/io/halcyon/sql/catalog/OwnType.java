@@ -3,27 +3,27 @@ package io.halcyon.sql.catalog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A type that users have made.
+/// A user-defined type: an enum, a domain or a composite type.
 public sealed interface OwnType extends Descriptor
     permits EnumDescriptor, DomainDescriptor, CompositeDescriptor {
   /// Returns the id of its schema.
   int schema();
 
-  /// Returns whether an OID means this type, or arrays of it.
+  /// Returns whether an OID is that of this type or of its array type.
   boolean is(int oid);
 
-  /// Returns it under another name.
+  /// Returns a renamed copy.
   OwnType named(int newSchema, String newName);
 
-  /// Returns it with a comment.
+  /// Returns a copy with another comment.
   OwnType commented(@Nullable String text);
 
-  /// Returns whether a column is of this type, or of what is made of it.
+  /// Returns whether a column has this type or a type derived from it.
   default boolean isOf(ColumnDescriptor column) {
     return is(column.type()) || is(column.domain());
   }
 
-  /// Returns its OID and that of its arrays.
+  /// Returns the OIDs of the type and of its array type.
   default List<Integer> oids() {
     return List.of(
         id(),

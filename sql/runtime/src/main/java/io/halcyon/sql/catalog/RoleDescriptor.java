@@ -12,22 +12,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A role: a user, a group, or both. What it owns and may do lies with it, by the id of the object;
-/// ids are never given twice, so that what is left of a dropped object means nothing.
+/// A role: a user, a group, or both. Ownership and privileges are recorded with the role, by object
+/// id. Ids are never reused, so leftover entries for a dropped object have no effect.
 ///
-/// @param password how a password is checked (`sql.role.ScramVerifier`); null if there is none
-/// @param connections how many sessions it may have at each router; {@link #UNLIMITED} for any
-/// @param requests how many it may make in a second at each router; 0 for any
-/// @param memberOf ids of roles whose rights it has
-/// @param privileges on objects that it does not own
-/// @param validUntil when its password stops working, as a `timestamptz`; null for never
-/// @param owns objects; those that nobody owns are the first role's
-/// @param keys rights on the keys of the key-value interface, by what the keys begin with, in
-///   hexadecimal digits
-/// @param defaults privileges that it gets on objects that others make from now on
-/// @param settings that its sessions begin with, in any database
-/// @param forgone privileges that have been revoked from it on objects that it owns
-/// @param entries privileges that are not {@linkplain AclEntry#plain plain}
+/// @param password the password verifier (`sql.role.ScramVerifier`); null if there is none
+/// @param connections the session limit at each router; {@link #UNLIMITED} for none
+/// @param requests the limit on requests per second at each router; 0 for none
+/// @param memberOf the ids of the roles whose privileges it has
+/// @param privileges its privileges on objects that it does not own
+/// @param validUntil when its password expires, as a `timestamptz`; null for never
+/// @param owns the objects that it owns; objects that no role lists belong to the first role
+/// @param keys its privileges on the keys of the key-value interface, by key prefix in hexadecimal
+/// @param defaults the privileges that it receives on objects that other roles create in future
+/// @param settings its initial session settings, in any database
+/// @param forgone the privileges that have been revoked from it on objects that it owns
+/// @param entries the privileges that are not {@linkplain AclEntry#plain plain}
 public record RoleDescriptor(
     int id,
     String name,
@@ -51,7 +50,7 @@ public record RoleDescriptor(
   private static final Map<String, Set<KeyRight>> ALL_KEYS =
       Map.of("", EnumSet.allOf(KeyRight.class));
 
-  /// Everybody.
+  /// The pseudo-role that includes all roles.
   public static final RoleDescriptor PUBLIC =
       new RoleDescriptor(
           9,
@@ -71,7 +70,7 @@ public record RoleDescriptor(
           Map.of(),
           null);
 
-  /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
+  /// The superuser of a new cluster, with the OID of PostgreSQL's first role.
   public static final RoleDescriptor FIRST =
       new RoleDescriptor(
           10,
@@ -91,7 +90,7 @@ public record RoleDescriptor(
           Map.of(),
           null);
 
-  /// Whose members may read and write all keys of the key-value interface.
+  /// The role whose members may read and write all keys of the key-value interface.
   public static final RoleDescriptor KEY_VALUE =
       new RoleDescriptor(
           KEY_VALUE_ID,
@@ -111,18 +110,18 @@ public record RoleDescriptor(
           Map.of(),
           null);
 
-  /// What a role may do by itself; not passed on to members.
+  /// An attribute of a role, which members do not inherit.
   public enum Attribute {
     SUPERUSER,
     LOGIN,
     CREATE_ROLE,
     CREATE_DATABASE,
     BYPASS_ROW_SECURITY,
-    /// It has the rights of the roles that it is a member of only after `SET ROLE`.
+    /// The role has the privileges of the roles that it is a member of only after `SET ROLE`.
     NO_INHERIT
   }
 
-  /// What a role may do with an object, in PostgreSQL's order.
+  /// A privilege on an object, in PostgreSQL's order.
   public enum Privilege {
     INSERT('a'),
     SELECT('r'),
@@ -131,7 +130,7 @@ public record RoleDescriptor(
     TRUNCATE('D'),
     REFERENCES('x'),
     TRIGGER('t'),
-    /// Everybody has it on a function that is not {@linkplain FunctionDescriptor#restricted
+    /// All roles have it on a function that is not {@linkplain FunctionDescriptor#restricted
     /// restricted}.
     EXECUTE('X'),
     USAGE('U'),
@@ -139,20 +138,20 @@ public record RoleDescriptor(
     TEMPORARY('T'),
     CONNECT('c');
 
-    /// As `aclitem` has it.
+    /// The privilege's letter in an `aclitem`.
     public final char letter;
 
     Privilege(char letter) {
       this.letter = letter;
     }
 
-    /// @param word in capitals
+    /// @param word in upper case
     public boolean isCalled(String word) {
       return name().equals(word) || (this == TEMPORARY && word.equals("TEMP"));
     }
   }
 
-  /// What a role may do with keys.
+  /// A privilege on keys.
   public enum KeyRight {
     READ,
     WRITE
@@ -163,7 +162,7 @@ public record RoleDescriptor(
     memberOf = Set.copyOf(memberOf);
     privileges = IdMap.copyOf(privileges);
     owns = IdSet.copyOf(owns);
-    // Roles that were stored before there were such rights have none.
+    // Roles that were stored before these privileges existed have none.
     keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
     settings = settings == null ? Map.of() : Map.copyOf(settings);
@@ -171,7 +170,7 @@ public record RoleDescriptor(
     entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
   }
 
-  /// Returns whether it is there without being made, and stays.
+  /// Returns whether this is a built-in role, which always exists.
   public boolean isBuiltIn() {
     return id < CatalogSnapshot.FIRST_USER_ID;
   }
@@ -199,7 +198,7 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns what its password is checked with at a time; null if it has none then.
+  /// Returns the password verifier; null if there is none or it has expired at the given time.
   public @Nullable String passwordAt(long epochMillis) {
     return validUntil != null && validUntil < Calendar.ofUnixMillis(epochMillis) ? null : password;
   }
@@ -231,26 +230,26 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns it with other privileges on an object.
+  /// Returns a copy with other privileges on an object.
   public RoleDescriptor with(int object, Set<Privilege> allowed) {
     Draft draft = new Draft(this);
     draft.privileges = replacing(privileges, object, allowed);
     return draft.done();
   }
 
-  /// Returns what it may not do with an object though it owns it.
+  /// Returns the privileges that have been revoked from this role on an object that it owns.
   public Set<Privilege> forgoneOn(int object) {
     return forgone.getOrDefault(object, Set.of());
   }
 
-  /// Returns it with all privileges on an object of its own but some.
+  /// Returns a copy that has all privileges on an owned object except `revoked`.
   public RoleDescriptor forgoing(int object, Set<Privilege> revoked) {
     Draft draft = new Draft(this);
     draft.forgone = replacing(forgone, object, revoked);
     return draft.done();
   }
 
-  /// Returns whether it has a privilege itself, by owning an object or by a grant.
+  /// Returns whether the role has a privilege directly, by ownership or by a grant.
   public boolean has(Privilege privilege, int object) {
     return (owns.contains(object) && !forgoneOn(object).contains(privilege))
         || privileges.getOrDefault(object, Set.of()).contains(privilege)
@@ -289,7 +288,7 @@ public record RoleDescriptor(
         .withEntries(grant.object(), grant.entries());
   }
 
-  /// Returns it with the ownership and object privileges of another version of itself.
+  /// Returns a copy with the ownership and object privileges of another version of this role.
   public RoleDescriptor withObjectsOf(RoleDescriptor other) {
     Draft draft = new Draft(this);
     draft.privileges = other.privileges;
@@ -299,7 +298,7 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns the objects on which another version of it has another {@link Grant}.
+  /// Returns the objects on which another version of this role has a different {@link Grant}.
   public List<Integer> objectsDifferingIn(RoleDescriptor other) {
     Set<Integer> ids = new TreeSet<>(IdSet.copyOf(owns).diff(IdSet.copyOf(other.owns)));
     ids.addAll(IdMap.copyOf(privileges).diff(IdMap.copyOf(other.privileges)));
@@ -308,7 +307,7 @@ public record RoleDescriptor(
     return ids.stream().filter(object -> !grantOn(object).equals(other.grantOn(object))).toList();
   }
 
-  /// Returns it with other rights on the keys that begin alike.
+  /// Returns a copy with other privileges on the keys with a prefix.
   public RoleDescriptor withKeys(String prefix, Set<KeyRight> allowed) {
     Draft draft = new Draft(this);
     draft.keys = new HashMap<>(keys);
@@ -328,7 +327,7 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns it without what it owns, and without its privileges on objects.
+  /// Returns a copy without ownership and object privileges.
   public RoleDescriptor withoutObjects() {
     Draft draft = new Draft(this);
     draft.privileges = Map.of();
@@ -338,7 +337,7 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns it without the privileges that it has been granted on keys, and on what is seen in a
+  /// Returns a copy without the privileges granted on keys and on the objects visible in a
   /// database.
   public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
     Draft draft = new Draft(this);
@@ -350,13 +349,13 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Hides how the password is checked.
+  /// Omits the password verifier.
   @Override
   public String toString() {
     return "role " + name;
   }
 
-  /// A changed copy in the making: the one place that carries the fields over.
+  /// A mutable copy, so that only one place has to carry all fields over.
   private static final class Draft {
     private final int id;
     private String name;

@@ -6,15 +6,15 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A sequence. Its position is stored apart, under a key of its own.
+/// A sequence. Its position is stored separately, under its own key.
 ///
-/// @param type OID of its values' type
-/// @param cache how many values a router takes at once
-/// @param position number of the key of its position: another one, and it begins anew; 0 for the
-///   sequence's id
-/// @param from the first value at that position; null for the start value
-/// @param ownerTable the table that it is dropped with; 0 for none
-/// @param ownerColumn the column likewise
+/// @param type the OID of its values' type
+/// @param cache how many values a router reserves at once
+/// @param position the number of the key that stores its position, so a new number restarts the
+///     sequence; 0 for the sequence's id
+/// @param from the first value under that key; null for the start value
+/// @param ownerTable the table with which it is dropped; 0 for none
+/// @param ownerColumn the column with which it is dropped
 public record SequenceDescriptor(
     int id,
     int schema,
@@ -32,10 +32,10 @@ public record SequenceDescriptor(
     int position,
     @Nullable Long from)
     implements Descriptor, Relation {
-  /// What values a sequence gives.
+  /// The options that determine a sequence's values.
   ///
-  /// @param type OID of their type
-  /// @param cache how many a router takes at once
+  /// @param type the OID of their type
+  /// @param cache how many values a router reserves at once
   public record Values(
       int type, long start, long increment, long min, long max, long cache, boolean cycle) {}
 
@@ -45,7 +45,7 @@ public record SequenceDescriptor(
     }
   }
 
-  /// Returns a new sequence, which nothing owns.
+  /// Returns a new sequence without an owning column.
   public static SequenceDescriptor of(int id, int schema, String name, Values values) {
     return new SequenceDescriptor(
         id,
@@ -65,25 +65,25 @@ public record SequenceDescriptor(
         null);
   }
 
-  /// Returns what values it gives.
+  /// Returns the options that determine the values.
   @JsonIgnore
   public Values values() {
     return new Values(type, start, increment, min, max, cache, cycle);
   }
 
-  /// Returns the number of the key of its position.
+  /// Returns the number of the key that stores the position.
   @JsonIgnore
   public int positionKey() {
     return position == 0 ? id : position;
   }
 
-  /// Returns the value that it gives first.
+  /// Returns the first value that the sequence generates.
   @JsonIgnore
   public long first() {
     return from == null ? start : from;
   }
 
-  /// Returns it giving other values.
+  /// Returns a copy with other options.
   public SequenceDescriptor giving(Values other) {
     return new SequenceDescriptor(
         id,
@@ -103,29 +103,29 @@ public record SequenceDescriptor(
         from);
   }
 
-  /// Returns it beginning anew.
+  /// Returns a restarted copy.
   ///
-  /// @param newPosition number of a key that is not used
+  /// @param newPosition the number of an unused key
   public SequenceDescriptor restarted(int newPosition, @Nullable Long first) {
     return with(name, schema, comment, new Place(ownerTable, ownerColumn, newPosition, first));
   }
 
-  /// Returns the same sequence as the property of a column.
+  /// Returns a copy that is owned by a column.
   public SequenceDescriptor ownedBy(int table, int column) {
     return with(name, schema, comment, new Place(table, column, position, from));
   }
 
-  /// Returns it under another name.
+  /// Returns a renamed copy.
   public SequenceDescriptor named(int newSchema, String newName) {
     return with(newName, newSchema, comment, new Place(ownerTable, ownerColumn, position, from));
   }
 
-  /// Returns it with a comment.
+  /// Returns a copy with another comment.
   public SequenceDescriptor commented(@Nullable String text) {
     return with(name, schema, text, new Place(ownerTable, ownerColumn, position, from));
   }
 
-  /// Whose it is, and where it stands.
+  /// The owning column and the position key.
   private record Place(int table, int column, int position, @Nullable Long from) {}
 
   private SequenceDescriptor with(
@@ -148,7 +148,7 @@ public record SequenceDescriptor(
         place.from());
   }
 
-  /// Returns it as the binder sees it.
+  /// Returns the sequence as the binder sees it.
   RelationDescriptor relation(CatalogSnapshot catalog) {
     return new RelationDescriptor(
         id,

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A table.
 ///
-/// @param storage the number of the keys of its rows and entries
-/// @param version grows with each change of it
+/// @param storage the storage id in the keys of its rows and index entries
+/// @param version increases with each change of the descriptor
 /// @param columns in the order of `SELECT *`
-/// @param indexes the primary one first
-/// @param foreignKeys those by which it refers to others
-/// @param nextColumn id of the next column
-/// @param nextIndex number of the next index
+/// @param indexes the primary index first
+/// @param foreignKeys the foreign keys by which it references other tables
+/// @param nextColumn the id of the next column
+/// @param nextIndex the number of the next index
 /// @param materialized null unless it is a materialized view, which is stored like a table
-/// @param triggers in the order of their names, in which they fire
+/// @param triggers sorted by name, which is their firing order
 /// @param partitionKey null unless it is partitioned; its own storage then stays empty
 /// @param partition null unless it is a partition
 public record TableDescriptor(
@@ -83,9 +83,9 @@ public record TableDescriptor(
     }
   }
 
-  /// A table without any index or constraint.
+  /// Creates a table without indexes or constraints.
   ///
-  /// @param id also of its keys
+  /// @param id also its storage id
   public TableDescriptor(int id, int schema, String name, List<ColumnDescriptor> columns) {
     this(
         id,
@@ -115,7 +115,7 @@ public record TableDescriptor(
     return Collections.unmodifiableMap(kept);
   }
 
-  /// Returns the ids of constraints by their names; for a key that of its index.
+  /// Returns the ids of constraints by name. A key constraint has the id of its index.
   private static Map<String, Integer> constraints(
       List<IndexDescriptor> indexes,
       List<CheckDescriptor> checks,
@@ -128,12 +128,12 @@ public record TableDescriptor(
     return ids;
   }
 
-  /// Returns the id of a key's index, a check or a foreign key; null if there is none of that name.
+  /// Returns the id of the key's index, check or foreign key with this name, or null.
   public @Nullable Integer constraint(String named) {
     return constraints(indexes, checks, foreignKeys).get(named);
   }
 
-  /// Returns it with another comment on a {@link #constraint}.
+  /// Returns a copy with another comment on a {@link #constraint}.
   public TableDescriptor commenting(int constraint, @Nullable String text) {
     Draft draft = new Draft(this);
     draft.constraintComments = new HashMap<>(constraintComments);
@@ -159,7 +159,7 @@ public record TableDescriptor(
     return materialized == null ? Map.of() : materialized.names();
   }
 
-  /// Returns whether it is a session's own, and stored there.
+  /// Returns whether this is a temporary table, which is private to a session and stored in it.
   @JsonIgnore
   public boolean temporary() {
     return storage < 0;
@@ -170,13 +170,13 @@ public record TableDescriptor(
     return indexes.getFirst();
   }
 
-  /// Returns whether the primary index is a primary key that somebody has declared.
+  /// Returns whether the primary index is a declared primary key.
   @JsonIgnore
   public boolean hasPrimaryKey() {
     return primary().constraint();
   }
 
-  /// Returns a column by its name; null if there is none that may be named.
+  /// Returns the visible column with this name, or null.
   public @Nullable ColumnDescriptor column(String wanted) {
     for (ColumnDescriptor column : columns) {
       if (column.name().equals(wanted) && !column.hidden()) {
@@ -186,9 +186,9 @@ public record TableDescriptor(
     return null;
   }
 
-  /// Returns where a column is among {@link #columns}.
+  /// Returns the position of a column in {@link #columns}.
   ///
-  /// @throws IllegalArgumentException if there is none of that id
+  /// @throws IllegalArgumentException if no column has this id
   public int ordinal(int columnId) {
     for (int i = 0; i < columns.size(); i++) {
       if (columns.get(i).id() == columnId) {
@@ -214,7 +214,7 @@ public record TableDescriptor(
 
   /// Returns the table as the binder sees it.
   ///
-  /// @param schemaName of its schema
+  /// @param schemaName the name of its schema
   public RelationDescriptor relation(String schemaName) {
     List<RelationDescriptor.Column> seen = new ArrayList<>();
     for (ColumnDescriptor column : columns) {
@@ -239,7 +239,7 @@ public record TableDescriptor(
     return new RelationDescriptor(id, version, schemaName, name, seen, key, kind, null);
   }
 
-  /// Returns the table with the types themselves where they are not built in.
+  /// Returns a copy in which the user-defined types of columns are resolved.
   public TableDescriptor resolved(IntFunction<@Nullable SqlType> types) {
     boolean own = Lists.any(columns, ColumnDescriptor::hasOwnType);
     return own
@@ -276,10 +276,9 @@ public record TableDescriptor(
     return withIndexes(changed, nextIndex);
   }
 
-  /// Returns the table with other texts for its checks and the expressions of its indexes and
-  /// triggers.
+  /// Returns a copy with the SQL of its checks, indexes, triggers and partition key rewritten.
   ///
-  /// @param ofTriggers for those that are over `old` and `new`
+  /// @param ofTriggers rewrites trigger conditions, which reference `old` and `new`
   public TableDescriptor respelled(
       UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
     Draft draft = new Draft(this);
@@ -291,7 +290,7 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns the table with a trigger in the place of another; either may be null.
+  /// Returns a copy with one trigger replaced by another; either may be null.
   public TableDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
     Draft draft = new Draft(this);
@@ -332,7 +331,7 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns it without the comments on itself and on its parts.
+  /// Returns a copy without the comments on the table and its parts.
   public TableDescriptor uncommented() {
     Draft draft = new Draft(this);
     draft.comment = null;
@@ -353,7 +352,7 @@ public record TableDescriptor(
     return partitionKey != null;
   }
 
-  /// Returns the id of the table that it is a partition of; 0 for none.
+  /// Returns the id of the partitioned table that this is a partition of; 0 for none.
   public int parent() {
     return partition == null ? 0 : partition.parent();
   }
@@ -362,8 +361,8 @@ public record TableDescriptor(
     return partition != null && partition.bound().equals(PartitionBound.DEFAULT);
   }
 
-  /// Returns the id of the parent's index, constraint or trigger that one of its own is inherited
-  /// from; 0 for none.
+  /// Returns the id of the parent's index, constraint or trigger from which `own` is inherited; 0
+  /// for none.
   public int inheritedFrom(int own) {
     return partition == null ? 0 : partition.inherited().getOrDefault(own, 0);
   }
@@ -378,7 +377,7 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns a new table as a partitioned one.
+  /// Returns a partitioned copy of a new table.
   public TableDescriptor partitionedBy(PartitionKey key) {
     Draft draft = new Draft(this);
     draft.partitionKey = key;
@@ -393,7 +392,7 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns the table with no rows, which are under new keys from now on.
+  /// Returns a copy with a new storage id, and therefore without rows.
   public TableDescriptor stored(int newStorage) {
     Draft draft = new Draft(this);
     draft.storage = newStorage;
@@ -401,21 +400,21 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns the table as the next version of itself.
+  /// Returns a copy with the version incremented.
   public TableDescriptor next() {
     Draft draft = new Draft(this);
     draft.version = version + 1;
     return draft.done();
   }
 
-  /// Returns it for a comparison in which the version does not count.
+  /// Returns a copy for comparisons that ignore the version.
   public TableDescriptor unversioned() {
     Draft draft = new Draft(this);
     draft.version = 0;
     return draft.done();
   }
 
-  /// A changed copy in the making: the one place that carries the fields over.
+  /// A mutable copy, so that only one place has to carry all fields over.
   private static final class Draft {
     private final int id;
     private int storage;

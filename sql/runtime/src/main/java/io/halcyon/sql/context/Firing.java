@@ -8,14 +8,14 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Why a trigger calls its function.
+/// The context in which a trigger calls its function.
 ///
-/// @param columns those of the table or view that can be named
-/// @param schema the name of the table's
-/// @param old the row as it was, with the columns that can be named; null if there is none
-/// @param now the row as it is to be, likewise
-/// @param transitions none unless the trigger reads them
-/// @param role whose rights the function has; null for the statement's
+/// @param columns the visible columns of the table or view
+/// @param schema the name of the table's schema
+/// @param old the visible columns of the old row; null if there is none
+/// @param now the visible columns of the new row; null if there is none
+/// @param transitions empty unless the trigger reads them
+/// @param role the role that the function runs as; null for the statement's role
 public record Firing(
     TriggerDescriptor trigger,
     Event event,
@@ -26,10 +26,11 @@ public record Firing(
     @Nullable Object @Nullable [] now,
     Transitions transitions,
     @Nullable String role) {
-  /// All rows that a statement has changed by one event, with the columns that can be named.
+  /// The transition tables: the visible columns of all rows that a statement has modified by one
+  /// event.
   ///
-  /// @param old as they were; none of an insertion
-  /// @param now as they are; none of a deletion
+  /// @param old the old rows; empty for `INSERT`
+  /// @param now the new rows; empty for `DELETE`
   public record Transitions(List<Batch> old, List<Batch> now) {
     public static final Transitions NONE = new Transitions(List.of(), List.of());
   }

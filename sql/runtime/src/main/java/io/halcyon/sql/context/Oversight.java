@@ -1,19 +1,19 @@
 package io.halcyon.sql.context;
 
-/// Watches over what a user does with tables: for an audit, and lest he does too much. Never told
-/// values, nor the text of statements. Thread-safe.
+/// Observes a user's table accesses, for auditing and request quotas. It never receives values or
+/// statement text. Thread-safe.
 @FunctionalInterface
 public interface Oversight {
-  /// Nobody wants to know.
+  /// A hook that does nothing.
   Oversight NONE = (_, _, _) -> {};
 
   /// @param operation for instance `SELECT`
-  /// @param object what it is done with
-  /// @param allowed whether he may do that
+  /// @param object the object that is accessed
+  /// @param allowed whether the user has the privilege
   void used(String operation, String object, boolean allowed);
 
-  /// A statement is about to run.
+  /// Called before a statement runs.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53400 if its user has to wait
+  /// @throws io.halcyon.sql.error.SqlError 53400 if the user's quota is exhausted
   default void begins() {}
 }

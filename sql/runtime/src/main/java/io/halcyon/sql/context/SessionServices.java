@@ -20,49 +20,53 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What functions ask of the session they are called in. Owned by the session's thread.
+/// The services that a session provides to the functions called in it. Owned by the session's
+/// thread.
 public interface SessionServices {
-  /// For what runs in no session.
+  /// The services of code that runs outside a session.
   SessionServices NONE = new SessionServices() {};
 
-  /// Returns whether the session's user has proved who he is.
+  /// Returns whether the session's user has authenticated.
   default boolean authenticated() {
     return false;
   }
 
-  /// Returns on whose behalf the statement runs; null without a session.
+  /// Returns the identities with which the statement runs; null without a session.
   default @Nullable Acting acting() {
     return null;
   }
 
-  /// Does a part of the statement with a role's rights.
+  /// Runs a part of the statement with a role's privileges.
   ///
-  /// @param own the statement's context, which stays if there is no session: no function runs then
+  /// @param own the statement's context, used unchanged without a session, where no user-defined
+  ///     function can run
   default <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
     return work.apply(own);
   }
 
-  /// Runs a role's code with its rights, and undoes what that sets.
+  /// Runs a role's code with that role's privileges, and reverts the settings that the code
+  /// changes.
   ///
-  /// @param own the statement's context, which stays if there is no session: no function runs then
+  /// @param own the statement's context, used unchanged without a session, where no user-defined
+  ///     function can run
   default <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
     return work.apply(own);
   }
 
-  /// Returns whether the session's user may do everything.
+  /// Returns whether the session's user is a superuser.
   default boolean superuser() {
     return false;
   }
 
-  /// Returns who is told what the session's user does with tables.
+  /// Returns the hook that observes the user's table accesses.
   default Oversight oversight() {
     return Oversight.NONE;
   }
 
-  /// Tells the client something that is no error, if the statement succeeds.
+  /// Sends a notice to the client, if the statement succeeds.
   default void notice(SqlError notice) {}
 
-  /// Requires that a name may be qualified with a schema, if there is such a schema.
+  /// Checks that the user may qualify a name with a schema, if that schema exists.
   ///
   /// @throws SqlError 42501 if the session's user lacks `USAGE` on it
   default void requireUsage(String schema, SessionContext session) {}
@@ -72,50 +76,50 @@ public interface SessionServices {
     throw SqlError.unsupported("a system column outside of a session");
   }
 
-  /// Takes the next values of a sequence, one at least.
+  /// Allocates the next values of a sequence, at least one.
   default long[] nextValues(long sequence, int count) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Returns the value of a sequence that the session took last.
+  /// Returns the value that the session last obtained from a sequence (`currval`).
   default long currentValue(long sequence) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Returns the value that the session took last of any sequence.
+  /// Returns the value that the session last obtained from any sequence (`lastval`).
   default long lastValue() {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Sets a sequence.
+  /// Sets a sequence (`setval`).
   ///
-  /// @param called whether the value counts as given
+  /// @param called whether the value counts as already returned
   default void setValue(long sequence, long value, boolean called) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Where a sequence stands.
+  /// The state of a sequence.
   ///
-  /// @param called whether `last` has been given; else it is the next
+  /// @param called whether `last` has been returned; otherwise it is the next value
   record SequencePosition(long last, boolean called) {}
 
-  /// Sets the position of a sequence as it is about to be put into the catalog.
+  /// Sets the position of a sequence that is about to be added to the catalog.
   default void placeSequence(SequenceDescriptor sequence, SequencePosition position) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Returns where a sequence stands, whatever the user's rights.
+  /// Returns the state of a sequence, without checking privileges.
   default SequencePosition sequencePosition(long sequence) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Returns the OID of a relation by its name as text, perhaps with a schema; null if there is
-  /// none.
+  /// Returns the OID of the relation with an optionally qualified name, or null.
   default @Nullable Long relation(String name) {
     throw SqlError.unsupported("a name of type regclass");
   }
 
-  /// Returns whether a schema of the path is there and may be used; without a catalog any is.
+  /// Returns whether a schema on the search path exists and may be used; always true without a
+  /// catalog.
   default boolean searches(String name) {
     return true;
   }
@@ -125,14 +129,14 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns whether a relation is found by its bare name; null if there is none of that OID.
+  /// Returns whether a relation is found by its unqualified name; null for an unknown OID.
   default @Nullable Boolean visible(long oid) {
     return null;
   }
 
-  /// Returns the statement that makes an index; null if there is none.
+  /// Returns the `CREATE INDEX` statement of an index; null for an unknown OID.
   ///
-  /// @param part which of its columns alone, counted from 1; 0 for the statement
+  /// @param part the single column to return, counted from 1; 0 for the whole statement
   default @Nullable String indexDefinition(long oid, int part) {
     return null;
   }
@@ -152,7 +156,7 @@ public interface SessionServices {
     return 0;
   }
 
-  /// Returns whether a column, by its number, can be given values.
+  /// Returns whether the column with this number is updatable.
   default boolean updatable(long oid, int column, boolean byTriggers, SessionContext session) {
     return false;
   }
@@ -178,14 +182,14 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns the predicate that a partition's rows meet; null if there is none.
+  /// Returns the predicate that a partition's rows satisfy; null if there is none.
   default @Nullable String partitionConstraint(long oid, SessionContext reader) {
     return null;
   }
 
-  /// Returns the statement that would make a trigger; null if there is none.
+  /// Returns the `CREATE TRIGGER` statement of a trigger; null for an unknown OID.
   ///
-  /// @param brief whether the schema of its table is left out if the search path has it
+  /// @param brief whether the table's schema is omitted if it is on the search path
   default @Nullable String triggerDefinition(long oid, boolean brief) {
     return null;
   }
@@ -196,7 +200,7 @@ public interface SessionServices {
     throw SqlError.unsupported("a catalog function outside of a session");
   }
 
-  /// Returns whether policies decide which rows a table has for the session's user.
+  /// Returns whether row-level security applies to a table for the session's user.
   default boolean underPolicies(long table, SessionContext session) {
     return false;
   }
@@ -211,30 +215,30 @@ public interface SessionServices {
     throw SqlError.unsupported("a setting outside of a session");
   }
 
-  /// Takes an advisory lock.
+  /// Acquires an advisory lock.
   ///
-  /// @param wait whether to wait until it is free
-  /// @return whether it is taken
+  /// @param wait whether to wait until the lock is free
+  /// @return whether the lock was acquired
   default boolean lock(AdvisoryLock lock, boolean wait) {
     throw SqlError.unsupported("a lock outside of a session");
   }
 
-  /// Releases an advisory lock once; returns whether the session had it.
+  /// Releases an advisory lock once; returns whether the session held it.
   default boolean unlock(AdvisoryLock lock) {
     throw SqlError.unsupported("a lock outside of a session");
   }
 
-  /// Forgets what `currval` and `lastval` would answer.
+  /// Discards the values that `currval` and `lastval` would return.
   default void forgetSequenceValues() {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Releases all advisory locks that are not the transaction's.
+  /// Releases all session-level advisory locks.
   default void unlockAll() {
     throw SqlError.unsupported("a lock outside of a session");
   }
 
-  /// Notifies all who listen to a channel, when the transaction commits.
+  /// Notifies the listeners of a channel when the transaction commits.
   default void notifyChannel(String channel, String payload) {
     throw SqlError.unsupported("a notification outside of a session");
   }
@@ -249,7 +253,7 @@ public interface SessionServices {
     return 0;
   }
 
-  /// Compares an index with its table, as they are committed.
+  /// Compares the committed contents of an index with those of its table.
   ///
   /// @throws SqlError XX002 if they differ
   default void checkIndex(long oid) {
@@ -261,32 +265,33 @@ public interface SessionServices {
     throw SqlError.unsupported("the time of day outside of a session");
   }
 
-  /// Returns the packed timestamp at which the transaction reads, and keeps it for that.
+  /// Returns the transaction's packed read timestamp, and pins the transaction to it.
   default long snapshot() {
     throw SqlError.unsupported("a snapshot outside of a session");
   }
 
-  /// What of a relation is measured.
+  /// Which part of a relation is measured.
   enum Measured {
     ITSELF,
     INDEXES,
     BOTH
   }
 
-  /// Returns about how many bytes a relation takes; null if that is not known, or there is none.
+  /// Returns the approximate size of a relation in bytes; null if the size or the relation is
+  /// unknown.
   default @Nullable Long bytesOf(long relation, Measured what) {
     return null;
   }
 
-  /// Returns about how many bytes the tables of a database take; null if none has that OID.
+  /// Returns the approximate size of a database's tables in bytes; null for an unknown OID.
   ///
-  /// @param which its name or OID
+  /// @param which the database's name or OID
   default @Nullable Long databaseBytes(Object which) {
     throw SqlError.unsupported("the size of the database outside of a session");
   }
 
-  /// Returns what was found when a table was last analyzed, whatever the user's rights; null if
-  /// nothing is known.
+  /// Returns the statistics from a table's last analysis, without checking privileges; null if
+  /// there are none.
   default @Nullable TableStatistics statistics(long table) {
     return null;
   }
@@ -296,11 +301,11 @@ public interface SessionServices {
     throw SqlError.unsupported("sleeping outside of a session");
   }
 
-  /// A setting, as `pg_settings` has it.
+  /// A row of `pg_settings`.
   ///
-  /// @param initial what the session began with
-  /// @param fixed whether it cannot be changed
-  /// @param source null if its values tell where it comes from
+  /// @param initial the value at the start of the session
+  /// @param fixed whether the setting is read-only
+  /// @param source null if the source can be derived from the values
   record Setting(
       String name, String value, String initial, boolean fixed, @Nullable String source) {}
 
@@ -314,38 +319,37 @@ public interface SessionServices {
     return List.of();
   }
 
-  /// Returns the value of a variable of the `DO` that the statement is in, or of a field of one;
-  /// null if there is none of that name.
+  /// Returns the value of a variable of the enclosing PL/pgSQL block, or of one of its fields; null
+  /// if there is none with this name.
   ///
-  /// @param required whether the name can mean nothing else: then a missing field is an error
+  /// @param required whether the name must be a variable, so that a missing field is an error
   default @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return null;
   }
 
-  /// Returns whether a name that is both a {@link #variable} and a column means the variable.
+  /// Returns whether a {@link #variable} takes precedence over a column of the same name.
   default boolean variablesHideColumns() {
     return false;
   }
 
-  /// Returns a transition table of the trigger that the statement is in; null if it has none of
-  /// that name.
+  /// Returns the enclosing trigger's transition table with this name, or null.
   default BoundQuery.@Nullable Given transitionTable(String name) {
     return null;
   }
 
-  /// Calls a function that a user has made, within the statement under way.
+  /// Calls a user-defined function within the current statement.
   ///
-  /// @param types of the arguments
+  /// @param types the argument types
   /// @param firing null unless a trigger calls it
   /// @return its value; a `Row` for several columns; for a set a list, with an array for several
-  ///   columns; for a trigger the values of the row to go on with, or null
+  ///     columns; for a trigger the values of the row to continue with, or null
   default @Nullable Object call(
       int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
-  /// Returns the context in which a table's checks, indexes and generated columns call users'
-  /// functions: they come to the same there, whoever asks and when.
+  /// Returns the context in which a table's checks, indexes and generated columns call user-defined
+  /// functions. There the results do not depend on the user or the time.
   default SessionContext sealed(TableDescriptor table) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
@@ -356,7 +360,7 @@ public interface SessionServices {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
-  /// Returns a user's function as SQL; null if there is none of that OID.
+  /// Returns a user-defined function as SQL; null for an unknown OID.
   default @Nullable RoutineText routineText(long oid) {
     return null;
   }
@@ -366,7 +370,7 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns how many triggers are running, one within the other.
+  /// Returns the nesting depth of the running triggers.
   default int triggerDepth() {
     return 0;
   }
@@ -376,9 +380,9 @@ public interface SessionServices {
     return null;
   }
 
-  /// A cursor, as `pg_cursors` has it.
+  /// A row of `pg_cursors`.
   ///
-  /// @param micros when it was declared, since 2000-01-01 UTC
+  /// @param micros when the cursor was declared, since 2000-01-01 UTC
   record NamedCursor(String name, String text, long micros, boolean holds, boolean scrolls) {}
 
   /// Returns the cursors that the session has declared.
@@ -386,10 +390,10 @@ public interface SessionServices {
     return List.of();
   }
 
-  /// A prepared statement, as `pg_prepared_statements` has it.
+  /// A row of `pg_prepared_statements`.
   ///
-  /// @param micros when it was prepared, since 2000-01-01 UTC
-  /// @param fromSql whether by `PREPARE`, rather than by a protocol
+  /// @param micros when the statement was prepared, since 2000-01-01 UTC
+  /// @param fromSql whether it was prepared by `PREPARE`, rather than by a protocol message
   record NamedStatement(
       String name, String text, long micros, List<SqlType> parameters, boolean fromSql) {}
 
@@ -415,7 +419,7 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns whether a type is found by its bare name; null if there is none of that OID.
+  /// Returns whether a type is found by its unqualified name; null for an unknown OID.
   default @Nullable Boolean typeVisible(long oid) {
     return Types.find((int) oid) == null ? null : true;
   }
@@ -430,48 +434,48 @@ public interface SessionServices {
     return null;
   }
 
-  /// Changes a setting, and returns what it is now.
+  /// Changes a setting and returns its new value.
   ///
-  /// @param value null for what it was when the session began
-  /// @param local whether only until the transaction ends
+  /// @param value null for the value at the start of the session
+  /// @param local whether the change lasts only until the transaction ends
   default String set(String name, @Nullable String value, boolean local) {
     throw SqlError.unsupported("a setting outside of a session");
   }
 
   /// Returns the comment on an object; null if there is none.
   ///
-  /// @param catalog name of the system table that it is in
-  /// @param part number of a column; 0 for the object
+  /// @param catalog the name of the system table that lists the object
+  /// @param part a column number; 0 for the object itself
   default @Nullable String comment(long oid, String catalog, int part) {
     return null;
   }
 
-  /// Returns the sessions of the cluster, whatever the user's rights.
+  /// Returns the sessions of the cluster, without checking privileges.
   default Sessions sessions() {
     return Sessions.NONE;
   }
 
-  /// Requires that the user may cancel or end a session of `owner`.
+  /// Checks that the user may cancel or terminate a session of `owner`.
   default void requireSignal(int processId, String owner, SessionContext session) {
     throw SqlError.unsupported("a signal outside of a session");
   }
 
-  /// Returns the sessions that one waits for, as it was when the statement first asked about any.
+  /// Returns the sessions that block a session, as of the statement's first call of this method.
   default List<Integer> blockers(int processId) {
     return List.of();
   }
 
-  /// Returns the locks of all routers, as they were when the statement first asked.
+  /// Returns the locks of all routers, as of the statement's first call of this method.
   default ClusterLocks clusterLocks() {
     return sessions().locks();
   }
 
-  /// Returns the number that a client needs to cancel what the session does.
+  /// Returns the process id that a client needs to cancel the session's statement.
   default int processId() {
     return 0;
   }
 
-  /// Returns the function or procedure whose body the statement is in; null if there is none.
+  /// Returns the function or procedure whose body contains the statement; null if there is none.
   default @Nullable FunctionDescriptor runningFunction() {
     return null;
   }

@@ -9,21 +9,21 @@ import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of the whole cluster, whoever may know of them. Thread-safe; calls block for a few
-/// seconds at most.
+/// Access to the sessions of the whole cluster, without privilege checks. Thread-safe; calls block
+/// for a few seconds at most.
 public interface Sessions {
-  /// Where there is no cluster.
+  /// The instance for use outside a cluster.
   Sessions NONE = new Sessions() {};
 
-  /// What a session can be told.
+  /// A signal to a session.
   enum Signal {
-    /// Its statement is to fail, if one is under way.
+    /// Cancels the running statement, if there is one.
     CANCEL,
-    /// It is to end.
+    /// Terminates the session.
     TERMINATE
   }
 
-  /// @param silent servers that have not answered, so that sessions may be missing
+  /// @param silent the servers that did not respond, whose sessions may be missing
   record Listing(List<Report> sessions, List<String> silent) {}
 
   /// @param openedMillis since 1970
@@ -31,14 +31,14 @@ public interface Sessions {
 
   /// A session's table locks, and the advisory lock that it waits for.
   ///
-  /// @param waitMillis when its wait for either began, since 1970; 0 if that is not known
+  /// @param waitMillis when its wait for either began, since 1970; 0 if unknown
   record Locks(
       List<TableLock> tables, ClusterLocks.@Nullable AdvisoryWait advisory, long waitMillis) {}
 
   /// A metadata lock that a session holds or waits for.
   record TableLock(int table, ClusterLocks.Mode mode, boolean granted) {}
 
-  /// Who is connected to what.
+  /// The user, database and endpoints of a connection.
   record Peer(
       String user,
       String database,
@@ -47,11 +47,11 @@ public interface Sessions {
       String host,
       String router) {}
 
-  /// What a session is at. Times are since 1970; 0 for none.
+  /// A session's current activity. Times are since 1970; 0 for none.
   ///
-  /// @param state in PostgreSQL's words
+  /// @param state as in `pg_stat_activity`
   /// @param waitsFor `client`, `lock`, `intent`, `table`, `advisory`, `read`, `write`, or empty
-  /// @param statement the one under way, or the last; without its constants
+  /// @param statement the running or last statement, without its constants
   record Activity(
       String state,
       String waitsFor,
@@ -68,32 +68,32 @@ public interface Sessions {
     return new ClusterLocks(list(), List.of(), 0);
   }
 
-  /// As {@link #blockers}, without the waits for advisory locks.
+  /// Like {@link #blockers}, without the waits for advisory locks.
   default Map<Integer, SortedSet<Integer>> rowAndTableBlockers() {
     return blockers();
   }
 
   /// Returns null if there is no such session.
   ///
-  /// @throws SqlError 57P03 if that cannot be told
+  /// @throws SqlError 57P03 if that cannot be determined
   default @Nullable Report find(int processId) {
     return null;
   }
 
-  /// Returns whether there is such a session. It acts on the signal soon.
+  /// Signals a session, which reacts asynchronously. Returns whether the session exists.
   ///
-  /// @throws SqlError 57P03 if that cannot be told
+  /// @throws SqlError 57P03 if that cannot be determined
   default boolean signal(int processId, Signal signal) {
     return false;
   }
 
-  /// Returns for each session that waits for locks the sessions in its way; 0 stands for what is no
-  /// session.
+  /// Returns the blocking sessions of each session that waits for locks; 0 stands for a blocker
+  /// that is not a session.
   default Map<Integer, SortedSet<Integer>> blockers() {
     return Map.of();
   }
 
-  /// Returns what they have counted.
+  /// Returns the statistics that the sessions have collected.
   default StatisticsSource statistics() {
     return new LocalStatistics(SystemClock.INSTANCE);
   }

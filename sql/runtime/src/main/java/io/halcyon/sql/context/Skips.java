@@ -3,12 +3,12 @@ package io.halcyon.sql.context;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// What `IF EXISTS` and `IF NOT EXISTS` make of an error. Stateless.
+/// Turns the errors that `IF EXISTS` and `IF NOT EXISTS` suppress into notices. Stateless.
 public final class Skips {
   private Skips() {}
 
-  /// Tells the client what is left out. As in PostgreSQL, the notice of something that is there
-  /// already has the error's code.
+  /// Sends the client a "skipping" notice. As in PostgreSQL, the notice for an object that already
+  /// exists has the error's code.
   public static void skip(SqlError problem, SessionContext session) {
     boolean there = problem.message().endsWith("already exists");
     session

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Some columns of a batch of entries, decoded. Any `FragmentRun` that reads entries in the same
-/// way can take them in place of the entries. Immutable.
+/// Some decoded columns of a batch of entries. Any `FragmentRun` with the same layout can use them
+/// instead of decoding the entries. Immutable.
 public final class EntryColumns {
-  /// Of this object, and of a vector besides its values: mostly the bitmap of NULLs.
+  /// The overhead of this object, and of each vector beyond its values: mostly the NULL bitmap.
   private static final int OVERHEAD_BYTES = 192;
 
   private final byte[] layout;
@@ -16,8 +16,8 @@ public final class EntryColumns {
   private final List<byte[]> passedOver;
 
   /// @param layout see `Fragment.layout`
-  /// @param columns by ordinal of the table; null for those that were not read
-  /// @param passedOver the keys of further rows, which have values apart
+  /// @param columns by table ordinal; null for those that were not read
+  /// @param passedOver the keys of the rows that were skipped because they have out-of-line values
   public EntryColumns(
       byte[] layout, int rows, @Nullable PackedColumn[] columns, List<byte[]> passedOver) {
     this.passedOver = List.copyOf(passedOver);
@@ -42,7 +42,7 @@ public final class EntryColumns {
     return Arrays.equals(layout, other);
   }
 
-  /// Returns these columns, and those of the same entries that were read before in the same way.
+  /// Merges these columns with those decoded earlier from the same entries, if the layouts match.
   public EntryColumns with(EntryColumns earlier) {
     if (!earlier.hasLayout(layout)) {
       return this;
@@ -52,7 +52,7 @@ public final class EntryColumns {
     return new EntryColumns(layout, rows, all, passedOver);
   }
 
-  /// Returns how much of the heap they take, about.
+  /// Returns the approximate heap size.
   public long bytes() {
     long bytes = OVERHEAD_BYTES + (long) Long.BYTES * columns.length;
     for (PackedColumn column : columns) {

@@ -23,19 +23,19 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How the entries of one index are stored; for the primary index, how rows are.
+/// The storage layout of one index's entries; for the primary index, of the rows.
 ///
-/// Key: `table | index | parts | primary key | trailer`. The columns of the primary key are there
-/// unless the index is unique and no part is NULL (or NULLs are not distinct): so two rows have the
-/// same key just if they may not both be there. Value: the columns that an entry holds and its key
-/// does not give back exactly, as {@link RowCodec} has them.
+/// Key: `table | index | parts | primary key | trailer`. The primary key is omitted if the index is
+/// unique and no part is NULL (or NULLs are not distinct). So two rows have the same key exactly if
+/// they violate uniqueness. Value: the entry's columns that cannot be recovered exactly from the
+/// key, encoded by {@link RowCodec}.
 ///
-/// The one part of an inverted index is a term, and its entries hold nothing but the way to their
-/// rows. Those of a vector index also hold the vector.
+/// The only part of an inverted index is a term, and its entries only point to their rows. Entries
+/// of a vector index also contain the vector.
 ///
 /// Thread-safe.
 public final class EntryLayout {
-  /// Of the entries of an inverted index.
+  /// The value of an inverted index's entries.
   public static final byte[] NO_VALUE = {};
 
   private static final KeyPart TERM =
@@ -43,8 +43,8 @@ public final class EntryLayout {
 
   /// A column or expression in a key.
   ///
-  /// @param ordinal of the column; -1 for an expression
-  /// @param expression its index among the index's expressions; -1 for a column
+  /// @param ordinal the column's ordinal; -1 for an expression
+  /// @param expression its position among the index's expressions; -1 for a column
   public record KeyPart(
       int ordinal, int expression, SqlType type, KeyType keyType, KeyOrder order, boolean exact) {
 
@@ -98,7 +98,8 @@ public final class EntryLayout {
     return List.copyOf(parts);
   }
 
-  /// The columns of the primary key that no part is, and its first `repeated` in any case.
+  /// Returns the primary key's columns that are not among the parts, and always its first
+  /// `repeated` columns.
   private static List<KeyPart> suffix(TableDescriptor table, List<KeyPart> parts, int repeated) {
     List<KeyPart> suffix = new ArrayList<>();
     for (KeyPart primary : parts(table, table.primary())) {
@@ -158,33 +159,35 @@ public final class EntryLayout {
     return parts;
   }
 
-  /// Returns by what entries are ordered: the parts, then the rest of the primary key. Entries of a
-  /// unique index that lack that rest have no others to be told from, unless these are displaced.
+  /// Returns the sort order of entries: the parts, then the rest of the primary key. A unique index
+  /// omits that rest only where no other entry has the same parts, except for the displaced entries
+  /// of a deferrable index.
   public List<KeyPart> order() {
     return index.deferrable() ? parts : order;
   }
 
-  /// Returns whether another release of ICU has made its keys, so that they cannot be computed.
+  /// Returns whether a different ICU version produced the stored keys, so that they cannot be
+  /// recomputed.
   public boolean hasOutdatedKeys() {
     return Lists.any(parts, part -> part.type().hasOutdatedKeys());
   }
 
-  /// Returns whether entries hold a column of the table, by ordinal.
+  /// Returns whether entries contain the table column with this ordinal.
   public boolean holds(int ordinal) {
     return held[ordinal];
   }
 
-  /// Returns all columns of a key that has the primary key in it.
+  /// Returns all columns of a key that includes the primary key.
   public List<KeyPart> keyParts() {
     return keyParts;
   }
 
-  /// Returns the number under which entries are stored.
+  /// Returns the storage id of the entries.
   public int storage() {
     return index.storage() == 0 ? table.storage() : index.storage();
   }
 
-  /// Returns the beginning of all keys.
+  /// Returns the common prefix of all keys.
   public KeyEncoder prefix() {
     return new KeyEncoder().tablePrefix(storage(), index.number());
   }
@@ -202,10 +205,11 @@ public final class EntryLayout {
     return key(row, expressions, index.unique());
   }
 
-  /// The two keys that a row's entry can have; equal if it has no rivals.
+  /// The two keys that a row's entry can have. They are equal if the entry cannot conflict with
+  /// another.
   public record Places(byte[] shared, byte[] own) {}
 
-  /// Returns where a row's entry of a deferrable index can be; such a one has no expressions.
+  /// Returns the possible keys of a row's entry in a deferrable index, which has no expressions.
   public Places places(@Nullable Object[] row) {
     return new Places(key(row, row, true), key(row, row, false));
   }
@@ -254,15 +258,16 @@ public final class EntryLayout {
     };
   }
 
-  /// Returns the value of a row's entry; of the row itself, before any of it is put {@link #apart}.
+  /// Returns the value of a row's entry. For the primary index this is the row before any value is
+  /// moved {@linkplain #apart out of line}.
   ///
-  /// @param before the value that it takes the place of; null if there is none
+  /// @param before the value that it replaces; null if there is none
   /// @throws SqlError 54000 if it is too large
   public byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
     return value(row, before, RowVersions.NONE);
   }
 
-  /// The same, with a version if it is the row itself.
+  /// Returns the value of a row's entry, including the row version in the primary index.
   public byte[] value(@Nullable Object[] row, byte @Nullable [] before, int version) {
     byte[] value =
         index.inverted() && index.vector() == null
@@ -283,9 +288,9 @@ public final class EntryLayout {
 
   /// Reads columns of an entry into one row of vectors.
   ///
-  /// @param slots by ordinal of the table, which of `out` a column goes to; -1 for none. Only
-  ///   columns that entries hold
-  /// @param elsewhere returns the value of a column that is, by its ordinal
+  /// @param slots for each table ordinal, the target index in `out`; -1 to skip the column. Only
+  ///     columns that entries contain may be requested
+  /// @param elsewhere fetches the out-of-line value of the column with a given ordinal
   public void read(
       byte[] key,
       byte[] value,

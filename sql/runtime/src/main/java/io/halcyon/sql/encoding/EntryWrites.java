@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where rows and entries of indexes are written to. Owned by one thread.
+/// The destination to which rows and index entries are written. Owned by one thread.
 public interface EntryWrites {
-  /// A key that a row is about to take.
+  /// A unique key that a row is about to claim.
   ///
-  /// @param taken makes the error for when another has it
+  /// @param taken creates the error for the case that another row has the key
   record Wanted(byte[] key, Supplier<SqlError> taken) {}
 
   void put(byte[] key, byte[] value);
@@ -21,7 +21,7 @@ public interface EntryWrites {
 
   void delete(byte[] key);
 
-  /// Changes, or with null removes, an entry that no other row can have, along with its row.
+  /// Writes, or with null deletes, an entry that belongs exclusively to a row that is written too.
   default void derive(byte[] key, byte @Nullable [] value) {
     if (value == null) {
       delete(key);
@@ -30,14 +30,14 @@ public interface EntryWrites {
     }
   }
 
-  /// Returns what is under keys that are about to be written, in their order; null for what is
-  /// absent.
+  /// Returns the current values of keys that are about to be written, in order; null for absent
+  /// keys.
   List<byte @Nullable []> get(List<byte[]> keys);
 
   /// Returns the values of keys that never change, without locking or validating them.
   List<byte @Nullable []> peek(List<byte[]> keys);
 
-  /// Returns whether rows may have {@linkplain ValuesApart values apart} yet.
+  /// Returns whether the cluster version allows {@linkplain ValuesApart out-of-line values}.
   boolean mayHaveValuesApart();
 
   /// Returns the version that rows are written with.
@@ -45,17 +45,19 @@ public interface EntryWrites {
     return RowVersions.NONE;
   }
 
-  /// Returns whether keys need not be read, since it is left to the commit to find them absent.
+  /// Defers the check that keys are absent to commit, if possible. Returns whether it did, so that
+  /// the keys need not be read.
   default boolean presumeVacant(List<Wanted> keys) {
     return false;
   }
 
-  /// Returns whether a read may be left out whose answer is known. A transaction's first may not:
-  /// it takes the snapshot, and confirms the lease of the catalog.
+  /// Returns whether a read with a known result may be skipped. A transaction's first read may not:
+  /// it takes the snapshot and confirms the catalog lease.
   default boolean maySkipReads() {
     return false;
   }
 
-  /// Rows give up keys of a unique index: who wants one should wait for the outcome.
+  /// Declares that rows release these keys of a unique index. Other transactions that want one
+  /// should wait for this transaction's outcome.
   default void givingUp(List<byte[]> keys) {}
 }

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A change of some columns of a stored row that a shard makes without knowing the table
-/// (docs/internals/two-phase-commit.md#blind-writes). It is laid out as a row ({@link RowCodec});
-/// each of its fields takes the place of the row's, and one of kind 6 only takes that away. Or it
-/// is a {@link ComputedPatch}. Stateless.
+/// An update of some columns of a stored row, which a shard applies without knowing the table
+/// (docs/internals/two-phase-commit.md#blind-writes). A patch is either a {@link ComputedPatch} or
+/// has the layout of a row ({@link RowCodec}). In the latter case each field replaces the row's
+/// field, and a field of kind 6 removes it. Stateless.
 public final class RowPatch {
   private static final Logger log = LoggerFactory.getLogger(RowPatch.class);
 
   private RowPatch() {}
 
-  /// Returns a row as a patch leaves it; null if that is larger than a value may be, if the row has
-  /// values apart, if an expression or a check fails, or if one of them is damaged. The router then
-  /// reads the row, and does what has to be done.
+  /// Returns the patched row. Returns null if the result exceeds the value size limit, the row has
+  /// out-of-line values, an expression or check fails, or the row or patch is corrupt. The router
+  /// then reads the row and performs the update itself.
   public static byte @Nullable [] apply(byte[] row, byte[] patch) {
     if (!isWhole(row)) {
       return null;
@@ -32,7 +32,7 @@ public final class RowPatch {
     } catch (SqlError raisedAgainAtTheRouter) {
       return null;
     } catch (RuntimeException e) {
-      // It would stop this replica, and then each leader that is asked next.
+      // Rethrowing would stop this replica, and then each leader that receives the retry.
       log.atWarn().setCause(e).log("an update could not be evaluated at the shard");
       return null;
     }
@@ -42,19 +42,19 @@ public final class RowPatch {
     return patch.length > 0 && patch[0] == ComputedPatch.FORMAT;
   }
 
-  /// Returns what the router wants of the row that a patch has made; null for nothing.
+  /// Returns the values that the router requested from the patched row; null if it requested none.
   public static byte @Nullable [] answer(byte[] patched, byte[] patch) {
     return isComputed(patch) ? ComputedPatch.answer(patched, patch) : null;
   }
 
-  /// Loads the built-in functions, which takes too long for a shard's turn.
+  /// Preloads the built-in functions, because loading them takes too long for a shard's executor.
   public static void loadFunctions() {
     int int4pl = 177;
     var _ = Kernels.has(Objects.requireNonNull(Functions.find(int4pl)));
   }
 
-  /// Returns whether a row has no {@linkplain ValuesApart values apart}, which would be left
-  /// behind.
+  /// Returns whether a row has no {@linkplain ValuesApart out-of-line values}, which a patch would
+  /// orphan.
   public static boolean isWhole(byte[] row) {
     return !ValuesApart.any(row);
   }

@@ -24,14 +24,14 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The values that are too large to lie within their row
-/// (docs/internals/mvcc-storage.md#large-values). The row has their lengths and names; their bytes
-/// are cut into pieces, under `table | 0 | name | number of the piece`.
+/// Stores values that are too large for their row out of line, like PostgreSQL's TOAST
+/// (docs/internals/mvcc-storage.md#large-values). The row contains their lengths and names. Their
+/// bytes are split into chunks under `table | 0 | name | chunk number`.
 ///
-/// A name is a hash of the row's key, the column and the bytes. So a piece never changes, no two
-/// rows share one, and a value that stays as it is need not be written again. Thread-safe.
+/// A name is a hash of the row's key, the column and the bytes. So a chunk never changes, no two
+/// rows share one, and an unchanged value need not be written again. Thread-safe.
 public final class ValuesApart {
-  /// Pieces are stored as if they were the entries of an index of this number.
+  /// Chunks are stored like the entries of an index with this number.
   private static final int INDEX = 0;
 
   static final int NAME_BYTES = 16;
@@ -45,20 +45,20 @@ public final class ValuesApart {
 
   private static final int PIECES_AT_ONCE = 4;
 
-  /// Of a row that is too large, values go apart until so much is left.
+  /// Values are moved out of an oversized row until this many bytes remain.
   private static final int LEFT_BYTES = 16 << 10;
 
-  /// A shorter value would not leave much more room than its name takes.
+  /// Moving a shorter value would save little more than its name takes.
   private static final int APART_BYTES_MIN = 4 * NAME_BYTES;
 
-  /// Where a value is.
+  /// A reference to an out-of-line value.
   ///
-  /// @param column its id
+  /// @param column the column id
   public record Pointer(int column, int length, Bytes name) {}
 
-  /// A row as it is stored.
+  /// A row in its stored form.
   ///
-  /// @param apart the bytes of the values that it only points to
+  /// @param apart the bytes of its out-of-line values
   public record Split(byte[] row, Map<Pointer, ByteSource> apart) {}
 
   private final TableDescriptor table;
@@ -69,7 +69,7 @@ public final class ValuesApart {
     this.codec = codec;
   }
 
-  /// Returns whether a stored row has values apart.
+  /// Returns whether a stored row has out-of-line values.
   public static boolean any(byte[] row) {
     return any(row, 0, row.length);
   }
@@ -78,7 +78,7 @@ public final class ValuesApart {
     return length > 0 && buffer[offset] == RowCodec.FORMAT_WITH_VALUES_APART;
   }
 
-  /// @throws SqlError 54000 if no row may have so many bytes
+  /// @throws SqlError 54000 if `bytes` exceeds the row size limit
   static void requireRow(TableDescriptor table, long bytes) {
     if (bytes > ROW_BYTES_MAX) {
       throw tooBig(table, bytes, ROW_BYTES_MAX)
@@ -93,7 +93,7 @@ public final class ValuesApart {
         .withDetail("The row belongs to table \"%s\".".formatted(table.name()));
   }
 
-  /// Returns the keys of all pieces of a table.
+  /// Returns the key range of all chunks of a table.
   public static KeyRange all(TableDescriptor table) {
     return KeyRange.of(prefix(table).toBytes());
   }
@@ -102,7 +102,7 @@ public final class ValuesApart {
     return new KeyEncoder().tablePrefix(table.storage(), INDEX);
   }
 
-  /// Takes the largest values out of a row, if it is too large for a shard.
+  /// Moves the largest values out of a row that is too large for a shard.
   public Split split(byte[] key, byte[] whole) {
     if (whole.length <= StoredKey.VALUE_BYTES_MAX || table.temporary()) {
       return new Split(whole, Map.of());
@@ -135,7 +135,7 @@ public final class ValuesApart {
     return new Split(out.toBytes(), apart);
   }
 
-  /// Returns the size of the shortest payload that has to go.
+  /// Returns the size of the shortest payload that must be moved out of line.
   private static int shortestApart(byte[] whole) {
     List<Integer> sizes = new ArrayList<>();
     for (StoredFields field = new StoredFields(whole);
@@ -154,7 +154,7 @@ public final class ValuesApart {
     return APART_BYTES_MIN;
   }
 
-  /// Without the table's number, which a restore changes.
+  /// Hashes a value. The storage id is excluded, because a restore changes it.
   private static Bytes name(byte[] key, int column, ByteSource bytes) {
     MessageDigest hash = EntryDigest.sha256();
     hash.update(ByteBuffer.allocate(2 * Integer.BYTES).putInt(column).putInt(key.length).array());
@@ -169,7 +169,7 @@ public final class ValuesApart {
     return bytes.slice(Math.min(PIECE_BYTES, bytes.remaining())).rest();
   }
 
-  /// Returns where the values are that a stored row has apart, those of dropped columns too.
+  /// Returns the pointers to a stored row's out-of-line values, including those of dropped columns.
   public static List<Pointer> pointers(byte[] row) {
     if (!any(row)) {
       return List.of();
@@ -185,9 +185,9 @@ public final class ValuesApart {
     return pointers;
   }
 
-  /// Returns, by ordinal, where those of some columns are that a stored row has apart.
+  /// Returns the pointers to the out-of-line values of the requested columns, by ordinal.
   ///
-  /// @param slots by ordinal; -1 for a column that is not wanted
+  /// @param slots by ordinal; -1 for a column that is not requested
   public Map<Integer, Pointer> among(byte[] row, int[] slots) {
     Map<Integer, Pointer> wanted = new HashMap<>();
     for (Pointer pointer : pointers(row)) {
@@ -199,7 +199,7 @@ public final class ValuesApart {
     return wanted;
   }
 
-  /// Returns the keys of a value's pieces, which are all on one shard.
+  /// Returns the keys of a value's chunks, which are all on one shard.
   public List<byte[]> keys(Pointer value) {
     List<byte[]> keys = new ArrayList<>();
     for (int piece = 0; piece < Math.ceilDiv(value.length(), PIECE_BYTES); piece++) {
@@ -211,11 +211,11 @@ public final class ValuesApart {
     return keys;
   }
 
-  /// Writes a row, with the values that have come and without those that have gone.
+  /// Writes a row, adds its new out-of-line values and deletes the obsolete ones.
   ///
-  /// @param before what is stored under the same key; null for nothing
-  /// @throws SqlError 55000 if it would have values apart while the cluster is at an earlier level
-  /// @param keepsKeys whether it is an update that changes no key column
+  /// @param before the row stored under the same key; null for none
+  /// @param keepsKeys whether this is an update that changes no key column
+  /// @throws SqlError 55000 if the row needs out-of-line values and the cluster version is too old
   public void write(
       byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
     Split now = split(key, whole);
@@ -244,7 +244,7 @@ public final class ValuesApart {
         });
   }
 
-  /// Removes a row with its values.
+  /// Deletes a row and its out-of-line values.
   public void remove(byte[] key, byte[] row, EntryWrites writes) {
     writes.delete(key);
     pointers(row).forEach(value -> remove(value, writes));
@@ -254,10 +254,10 @@ public final class ValuesApart {
     keys(value).forEach(piece -> writes.derive(piece, null));
   }
 
-  /// Returns the value of a column.
+  /// Reads the out-of-line value of a column.
   ///
-  /// @param reader returns what is under keys, as of when the row was read
-  /// @throws SqlError 53200 if it is too large for this server, XX001 if a piece is missing
+  /// @param reader returns the values of keys at the snapshot from which the row was read
+  /// @throws SqlError 53200 if the value is too large for this server, XX001 if a chunk is missing
   public Object read(
       int ordinal, Pointer value, Function<List<byte[]>, List<byte @Nullable []>> reader) {
     ValueLimit.require(value.length());

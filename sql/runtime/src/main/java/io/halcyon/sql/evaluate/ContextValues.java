@@ -9,7 +9,7 @@ import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.Vector;
 
-/// `current_date` and its kin.
+/// Evaluates `current_date`, `current_user` and related functions.
 final class ContextValues {
   private ContextValues() {}
 

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the first few of many rows, in an order: a top-N sort. Equal rows keep their order. Once
-/// there are enough, most rows cost one comparison, with the last of those that are kept.
+/// A stable top-N sort. Once N rows are buffered, most further rows cost one comparison, with the
+/// last buffered row.
 ///
 /// Not thread-safe.
 public final class FirstRows {
@@ -19,8 +19,8 @@ public final class FirstRows {
   private final int count;
   private Batch kept;
 
-  /// @param keys columns of the rows
-  /// @param count how many rows are wanted
+  /// @param keys the sort keys, which must be columns of the rows
+  /// @param count how many rows are retained
   public FirstRows(List<OutputColumn> columns, List<SortKey> keys, int count) {
     this.columns = columns;
     this.keys = keys;
@@ -29,7 +29,7 @@ public final class FirstRows {
     this.kept = Batches.nulls(columns, 0);
   }
 
-  /// Takes rows in.
+  /// Adds a batch of rows.
   public void add(Batch rows) {
     Batch better = kept.size() < count ? rows : beforeLast(rows);
     if (better.size() > 0) {
@@ -60,7 +60,7 @@ public final class FirstRows {
     return keys.stream().map(key -> rows.columns().get(RowOrder.column(key))).toList();
   }
 
-  /// Returns the first of the rows so far, in their order.
+  /// Returns the top rows so far, in order.
   public Batch rows() {
     return kept;
   }

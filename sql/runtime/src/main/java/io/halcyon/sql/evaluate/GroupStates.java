@@ -14,8 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Groups of rows, of which only the states of the aggregates are kept. Rows are taken in batch by
-/// batch; groups that were made elsewhere can be taken in, too. Owned by one thread.
+/// The hash table of an aggregation, which holds only the aggregate states of each group. It
+/// accumulates rows batch by batch, and can merge partial groups that were computed elsewhere.
+/// Owned by one thread.
 public final class GroupStates {
   private final List<BoundExpression> keyExpressions;
   private final List<BoundExpression.Aggregate> aggregates;
@@ -25,21 +26,21 @@ public final class GroupStates {
   private final List<List<CompiledExpression>> arguments = new ArrayList<>();
   private final List<@Nullable CompiledExpression> filters = new ArrayList<>();
   private KeyNumbers numbers = new KeyNumbers();
-  // By the number of their key.
+  // Indexed by the number of the group's key.
   private List<State> groups = new ArrayList<>();
   private final int width;
   private Room room = (_, _) -> true;
-  // Of a batch: the groups that occur, and which rows are theirs.
+  // The groups that occur in the current batch, each with its rows.
   private final List<State> members = new ArrayList<>();
 
-  /// A group: the values of its keys, and what has been taken in.
+  /// A group: its key values and accumulators.
   private static final class State {
     final @Nullable Object[] values;
     final List<Accumulator> accumulators;
     int[] rows = new int[4];
     int count;
 
-    // What the room has been told of.
+    // The bytes that have been reported to the {@link Room}.
     long keptBytes;
 
     State(@Nullable Object[] values, List<Accumulator> accumulators) {
@@ -55,31 +56,31 @@ public final class GroupStates {
     }
   }
 
-  /// Says whether there is room for more groups, and takes what there is none for. Once it has
-  /// refused a group it must refuse all new ones, or some would be there twice.
+  /// Decides whether there is memory for more groups, and spills the input of the groups that it
+  /// refuses. Once it has refused a group it must refuse all new ones, or some would appear twice.
   public interface Room {
-    /// Returns whether there is room for one more group.
+    /// Reserves memory for one more group; returns whether it succeeded.
     boolean admits(@Nullable Object[] keys, int aggregates);
 
-    /// The states of groups that were admitted keep so many bytes more.
+    /// Reports that the states of admitted groups have grown by `bytes`.
     ///
-    /// @throws io.halcyon.sql.error.SqlError if there is no room for that
+    /// @throws io.halcyon.sql.error.SqlError if the memory is not available
     default void grown(long bytes) {}
 
-    /// Takes a row of the batch under way, whose group has no room.
+    /// Spills a row of the current batch whose group was refused.
     default void take(int row, GroupKey group) {
       throw new IllegalStateException("a row without room");
     }
 
-    /// Takes a group that was made elsewhere and has no room.
+    /// Spills a partial group that was refused.
     default void take(GroupKey group, @Nullable Object[] keys, List<@Nullable Object[]> states) {
       throw new IllegalStateException("a group without room");
     }
   }
 
-  /// Takes a group apart for somebody else.
+  /// Receives a partial group, so that it can be merged elsewhere.
   public interface PartialGroup {
-    /// @param states of each aggregate, see {@link Accumulator#partial}
+    /// @param states the state of each aggregate, see {@link Accumulator#partial}
     void take(@Nullable Object[] keys, List<@Nullable Object[]> states);
   }
 
@@ -106,15 +107,15 @@ public final class GroupStates {
     return CompiledExpression.folded(expression, width, context);
   }
 
-  /// Returns whether groups can be made without their rows being kept. Several whose states have
-  /// all rows cannot: those could not go to disk.
+  /// Returns whether an aggregation can run without buffering its rows. A grouped aggregation whose
+  /// states collect all rows cannot, because those states could not be spilled.
   public static boolean streams(BoundQuery.Group group) {
     return group.aggregates().stream()
         .allMatch(each ->
             streams(each) && (group.keys().isEmpty() || !Aggregates.collects(each.function())));
   }
 
-  /// Returns whether an aggregate can take its rows as they come.
+  /// Returns whether an aggregate can consume its rows as they arrive.
   public static boolean streams(BoundExpression.Aggregate aggregate) {
     return aggregate.function().kind() == Function.Kind.AGGREGATE
         && aggregate.order().isEmpty()
@@ -122,7 +123,7 @@ public final class GroupStates {
         && aggregate.direct().isEmpty();
   }
 
-  /// Returns what rows are grouped by, over their columns.
+  /// Returns the grouping keys, over the rows' columns.
   public List<BoundExpression> keys() {
     return keyExpressions;
   }
@@ -132,18 +133,18 @@ public final class GroupStates {
     return aggregates;
   }
 
-  /// Returns the same without any groups.
+  /// Returns an empty table for the same aggregation.
   public GroupStates anew() {
     return new GroupStates(keyExpressions, aggregates, width, context);
   }
 
-  /// Forgets all groups.
+  /// Removes all groups.
   public void clear() {
     numbers = new KeyNumbers();
     groups = new ArrayList<>();
   }
 
-  /// Says who knows how much room there is; without this there is no bound.
+  /// Sets the memory limit. Without one, memory is unbounded.
   public void within(Room bound) {
     room = bound;
   }
@@ -153,7 +154,7 @@ public final class GroupStates {
     return groups.size();
   }
 
-  /// Takes in rows.
+  /// Accumulates a batch of rows.
   public void take(Batch rows) {
     boolean all = assign(rows);
     for (int i = 0; i < arguments.size(); i++) {
@@ -168,7 +169,7 @@ public final class GroupStates {
     room.grown(grown);
   }
 
-  /// Returns how many more bytes a state keeps than it ever did.
+  /// Returns by how many bytes a state exceeds its previous peak size.
   private static long growth(State state) {
     long kept = 0;
     for (Accumulator accumulator : state.accumulators) {
@@ -179,9 +180,9 @@ public final class GroupStates {
     return grown;
   }
 
-  /// Finds out which rows are of which group.
+  /// Assigns each row to its group.
   ///
-  /// @return whether there is room for all
+  /// @return whether all groups were admitted
   private boolean assign(Batch rows) {
     if (keys.isEmpty()) {
       members.add(only());
@@ -207,7 +208,7 @@ public final class GroupStates {
     return all;
   }
 
-  /// Returns a row's group, perhaps a new one; null if the room has taken the row instead.
+  /// Returns a row's group, creating it if necessary; null if the row was spilled instead.
   private @Nullable State stateOf(List<Vector> values, int row) {
     GroupKey group = GroupKey.of(keyTypes, values, row);
     State state = find(group);
@@ -225,7 +226,7 @@ public final class GroupStates {
     return number == KeyNumbers.NONE ? null : groups.get(number);
   }
 
-  /// @param all whether all rows are of a group
+  /// @param all whether all rows were assigned to a group
   private void take(int aggregate, Batch rows, boolean all) {
     CompiledExpression filter = filters.get(aggregate);
     BooleanVector passes = filter == null ? null : (BooleanVector) filter.evaluate(rows, context);
@@ -266,7 +267,7 @@ public final class GroupStates {
     return count;
   }
 
-  /// Returns the one group that there is without keys.
+  /// Returns the single group of an aggregation without keys.
   private State only() {
     if (groups.isEmpty()) {
       groups.add(new State(new @Nullable Object[0], accumulators()));
@@ -274,7 +275,7 @@ public final class GroupStates {
     return groups.getFirst();
   }
 
-  /// Returns a new group; null if it has no room.
+  /// Creates a group; returns null if there is no memory for it.
   private @Nullable State admitted(GroupKey key, @Nullable Object[] values) {
     if (!room.admits(values, aggregates.size())) {
       return null;
@@ -301,9 +302,9 @@ public final class GroupStates {
     return made;
   }
 
-  /// Takes in a group that was made of other rows.
+  /// Merges a partial group that was computed from other rows.
   ///
-  /// @param states of each aggregate, see {@link Accumulator#partial}
+  /// @param states the state of each aggregate, see {@link Accumulator#partial}
   public void absorb(@Nullable Object[] key, List<@Nullable Object[]> states) {
     GroupKey group = GroupKey.of(keyTypes, key);
     State state = keys.isEmpty() ? only() : find(group);
@@ -320,7 +321,7 @@ public final class GroupStates {
     room.grown(growth(state));
   }
 
-  /// Hands out all groups as they can be absorbed elsewhere.
+  /// Emits all groups as partial states, which can be merged elsewhere.
   public void forEachPartial(PartialGroup taker) {
     for (State state : groups) {
       List<@Nullable Object[]> states = new ArrayList<>(state.accumulators.size());
@@ -329,7 +330,8 @@ public final class GroupStates {
     }
   }
 
-  /// Returns each group's keys and results. Without keys there is one group, also of no rows.
+  /// Returns each group's keys and results. Without keys there is one group, even for an empty
+  /// input.
   public List<@Nullable Object[]> results() {
     if (keys.isEmpty()) {
       var _ = only();

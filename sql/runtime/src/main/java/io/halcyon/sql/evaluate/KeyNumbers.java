@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Numbers distinct keys from 0 on, in the order in which they are added: the hash table of groups
-/// and joins. Keys of one integer, which most are, are found a column at a time and without an
-/// object, by linear probing (Knuth, The Art of Computer Programming, volume 3, 6.4, algorithm L).
+/// The hash table of aggregations and joins. It numbers distinct keys from 0 in insertion order.
+/// Single-integer keys, the most common kind, are looked up a column at a time without allocating
+/// objects, by linear probing (Knuth, The Art of Computer Programming, volume 3, 6.4, algorithm L).
 ///
 /// Owned by one thread.
 public final class KeyNumbers {
-  /// In place of the number of a key that has none.
+  /// The number returned for an absent key.
   public static final int NONE = -1;
 
   private static final int INITIAL_SLOTS = 8;
 
   private final Map<GroupKey, Integer> others = new HashMap<>();
 
-  // By slot; at most half are taken.
+  // The integer keys by slot. At most half of the slots are occupied.
   private long[] integers = new long[INITIAL_SLOTS];
   private int[] numbers = none(INITIAL_SLOTS);
 
@@ -60,7 +60,7 @@ public final class KeyNumbers {
     return found;
   }
 
-  /// Returns the number of a key that had none.
+  /// Adds an absent key and returns its number.
   public int add(GroupKey key) {
     if (key.isInteger()) {
       if (2 * (size - others.size()) >= numbers.length) {
@@ -73,7 +73,7 @@ public final class KeyNumbers {
     return size++;
   }
 
-  /// Returns the slot that has an integer, or the free one that would.
+  /// Returns the slot that contains an integer, or the free slot where it would be inserted.
   private int slot(long integer) {
     int mask = numbers.length - 1;
     int slot = Hashes.of(integer) >>> Integer.numberOfLeadingZeros(mask);

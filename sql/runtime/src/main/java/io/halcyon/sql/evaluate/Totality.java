@@ -9,13 +9,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/// Says which expressions have a value for every row, so that they may be evaluated for rows which
-/// other conditions would have kept from them.
+/// Determines which expressions are total, that is, cannot fail for any row. Those may be evaluated
+/// for rows that other predicates would have filtered out.
 ///
-/// @param folding makes constants of what is known to be such
+/// @param folding folds constant expressions
 public record Totality(UnaryOperator<BoundExpression> folding) {
 
-  /// Besides comparisons these fail for no value; indexes are made of them, and searched with them.
+  /// The functions besides comparisons that never fail. Indexes are defined on them and searched
+  /// with them.
   private static final Pattern TOTAL =
       Pattern.compile(
           "lower|upper|jsonb?_(object_field|array_element)(_text)?|jsonb_(contains|contained|exists.*)"
@@ -28,7 +29,8 @@ public record Totality(UnaryOperator<BoundExpression> folding) {
     return neverFails(expression, _ -> false);
   }
 
-  /// As {@link #neverFails(BoundExpression)}, but for some operands of a comparison at its top.
+  /// Like {@link #neverFails(BoundExpression)}, but ignores the exempt operands of a top-level
+  /// comparison.
   public boolean neverFails(BoundExpression expression, Predicate<BoundExpression> exempt) {
     return switch (expression) {
       case BoundExpression.Leaf _ -> true;
@@ -58,7 +60,7 @@ public record Totality(UnaryOperator<BoundExpression> folding) {
 
   private boolean isTotal(BoundExpression.Call call) {
     if (LIKE.contains(call.function().implementation())) {
-      // One that ends with its escape character fails for the texts that get so far.
+      // A pattern that ends with its escape character fails for the strings that match up to there.
       return folding.apply(call.arguments().getLast())
               instanceof BoundExpression.Constant(_, _, _, String pattern)
           && !pattern.endsWith("\\");

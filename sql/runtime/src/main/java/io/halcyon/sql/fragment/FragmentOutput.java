@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What a {@link FragmentRun} gives: batches of rows, or groups. If it has passed over rows with
-/// {@linkplain ValuesApart values apart}, `0 | length | their keys` comes first. Stateless.
+/// Encodes the output of a {@link FragmentRun}: batches of rows, or groups. If the run skipped rows
+/// with {@linkplain ValuesApart out-of-line values}, `0 | length | their keys` comes first.
+/// Stateless.
 public final class FragmentOutput {
   private FragmentOutput() {}
 
-  /// @param keys each behind its length
+  /// @param keys each prefixed with its length
   static byte[] of(ByteSink keys, ByteSink evaluated) {
     if (keys.length() == 0) {
       return evaluated.toBytes();
@@ -28,7 +29,7 @@ public final class FragmentOutput {
     return out.toBytes();
   }
 
-  /// Hands out the keys of the rows that were passed over, and returns what follows them.
+  /// Passes the keys of the skipped rows to a callback, and returns the rest of the output.
   public static ByteSource open(byte[] output, Consumer<byte[]> passedOver) {
     ByteSource in = new ByteSource(output);
     // No batch is empty, and nothing follows if there are no groups.
@@ -41,7 +42,7 @@ public final class FragmentOutput {
     return in;
   }
 
-  /// Returns the rows, none of the batches empty.
+  /// Decodes the rows. No batch is empty.
   public static List<Batch> rows(Fragment fragment, ByteSource in) {
     List<Batch> batches = new ArrayList<>();
     while (in.remaining() > 0) {
@@ -50,7 +51,7 @@ public final class FragmentOutput {
     return batches;
   }
 
-  /// Has groups taken in.
+  /// Decodes partial groups and merges them into `into`.
   public static void groups(ByteSource in, GroupStates into) {
     for (long left = in.unsigned(); left > 0; left--) {
       StateCodec.readGroup(in, into);

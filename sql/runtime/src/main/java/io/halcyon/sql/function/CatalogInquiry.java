@@ -2,7 +2,7 @@ package io.halcyon.sql.function;
 
 import java.util.List;
 
-/// Built-in functions that the session answers from its system catalogs.
+/// The built-in functions that the session evaluates from its system catalogs.
 public enum CatalogInquiry {
   DESCRIBE_OBJECT("pg_describe_object"),
   IDENTIFY_OBJECT("pg_identify_object"),

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads paths by recursive descent (PostgreSQL manual, 8.14.7 and 9.16.2). Used once.
+/// Parses SQL/JSON paths by recursive descent (PostgreSQL manual, 8.14.7 and 9.16.2). An instance
+/// parses one path.
 final class PathParser {
   private static final int DEPTH_MAX = 200;
 
@@ -30,7 +31,7 @@ final class PathParser {
   private int openFilters;
   private int openSubscripts;
   private boolean sawKeyValue;
-  // At least the height of the operands that the chain under way has read.
+  // An upper bound of the height of the operands that the current chain has read.
   private int height;
 
   PathParser(String text) {

@@ -6,12 +6,12 @@ import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/// Variance and standard deviation from the count, the sum and the sum of squares.
+/// Computes variance and standard deviation from the count, the sum and the sum of squares.
 public final class DecimalSpread {
   private DecimalSpread() {}
 
-  /// @param sample whether it is divided by one less than the count
-  /// @param deviation whether the root of it is wanted
+  /// @param sample whether to compute the sample variance, which divides by the count minus one
+  /// @param deviation whether to return the square root
   public static Numeric of(
       long count, Numeric sum, Numeric squares, boolean sample, boolean deviation) {
     BigDecimal n = BigDecimal.valueOf(count);

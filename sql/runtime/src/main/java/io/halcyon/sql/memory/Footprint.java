@@ -16,12 +16,11 @@ import io.halcyon.sql.value.TsVector;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// How many bytes of memory rows take, about. Stateless.
+/// Estimates the heap size of rows and values. Stateless.
 public final class Footprint {
   private static final int CELL_BYTES = 8;
   private static final int OBJECT_BYTES = 48;
-  // Of a batch and of each of its columns besides the values: most of what a batch of one row
-  // takes.
+  // The overhead of a batch and of each of its columns, which dominates a batch of one row.
   private static final int BATCH_BYTES = 64;
   private static final int COLUMN_BYTES = 64;
 
@@ -40,7 +39,7 @@ public final class Footprint {
     return size;
   }
 
-  /// Returns what a value takes besides its place in a column.
+  /// Returns the size of a value, excluding its slot in a column.
   public static long ofOne(@Nullable Object value) {
     return switch (value) {
       case null -> 0;
@@ -59,7 +58,7 @@ public final class Footprint {
     };
   }
 
-  /// Returns what the values of a row take.
+  /// Returns the size of a row's values.
   public static long of(@Nullable Object[] values) {
     long size = (long) CELL_BYTES * values.length;
     for (Object value : values) {
@@ -84,7 +83,7 @@ public final class Footprint {
     long size = OBJECT_BYTES;
     switch (json) {
       case Json.Null _, Json.Bool _ -> {
-        // No more than that.
+        // These have no payload.
       }
       case Json.Numeral(Numeric number) -> size += digits(number);
       case Json.Text(String text) -> size += text.length();

@@ -2,10 +2,10 @@ package io.halcyon.sql.memory;
 
 import org.jspecify.annotations.Nullable;
 
-/// Adds up the values that are made for one column, and tells of them as they become many bytes.
-/// Not thread-safe.
+/// Sums the sizes of the values allocated for one column, and reports them whenever the sum passes
+/// a threshold. Not thread-safe.
 public final class FreshValues {
-  /// Less is not worth telling of.
+  /// Smaller amounts are not worth reporting.
   private static final int UNTOLD_BYTES_MAX = 256 << 10;
 
   private final ValueRoom room;
@@ -16,8 +16,8 @@ public final class FreshValues {
     this.room = room;
   }
 
-  /// Counts a value, unless it is the very one before, or one of those that it was made of.
-  @SuppressWarnings("ReferenceEquality") // what is shared takes no more room
+  /// Counts a value, unless it is the same object as the previous value or as one of its inputs.
+  @SuppressWarnings("ReferenceEquality") // a shared object takes no more memory
   public void add(@Nullable Object value, @Nullable Object... madeOf) {
     boolean shared = value == last;
     for (Object argument : madeOf) {

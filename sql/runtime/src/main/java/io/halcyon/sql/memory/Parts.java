@@ -6,15 +6,16 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows in files, parted by a hash, so that equal ones come into the same part. Each level goes by
-/// other bits of the hash: what was parted can be parted again. Owned by one thread.
+/// Hash-partitions rows into spill files, so that equal keys go to the same partition. Each
+/// recursion level uses different bits of the hash, so a partition can be partitioned again. Owned
+/// by one thread.
 public final class Parts {
   public static final int COUNT = 16;
 
-  /// No part: the row is left out.
+  /// The partition number of a row that is discarded.
   public static final int NONE = -1;
 
-  /// How often rows are parted, at most, where parting again must help: the hash has no more bits.
+  /// The maximum recursion depth, at which the hash has no unused bits left.
   public static final int LEVELS_MAX = 7;
 
   private static final int BITS = 4;
@@ -30,7 +31,7 @@ public final class Parts {
     this.types = types;
   }
 
-  /// Returns the part that rows of a hash come into.
+  /// Returns the partition for a hash.
   public int of(int hash) {
     int mixed = (hash ^ hash >>> 16) * 0x85ebca6b;
     mixed = (mixed ^ mixed >>> 13) * 0xc2b2ae35;
@@ -40,7 +41,7 @@ public final class Parts {
 
   /// Writes rows.
   ///
-  /// @param parts of each row, or {@link #NONE}
+  /// @param parts the partition of each row, or {@link #NONE}
   public void add(Batch batch, int[] parts) {
     int[] counts = new int[COUNT];
     for (int row = 0; row < batch.size(); row++) {
@@ -73,20 +74,20 @@ public final class Parts {
     return file;
   }
 
-  /// Returns how often a part's rows have been parted. If nearly all have come into it, most are
-  /// equal, and to part them again would not help: that is {@link #LEVELS_MAX}.
+  /// Returns the recursion level of a partition. If it received nearly all rows, most keys are
+  /// equal and repartitioning would not help, so the result is {@link #LEVELS_MAX}.
   public int levelOf(int part) {
     boolean helped = rows[part] < all - all / 8;
     return helped ? memory.level() + 1 : LEVELS_MAX;
   }
 
-  /// Returns a part's rows, in the order in which they came.
+  /// Returns a partition's rows in insertion order.
   public BatchSource read(int part) {
     SpillFile file = files[part];
     return file == null ? BatchSource.ofAll(List::of) : file.read();
   }
 
-  /// Gives back the space of a part that is done with.
+  /// Releases the disk space of a partition that is no longer needed.
   public void drop(int part) {
     SpillFile file = files[part];
     if (file != null) {

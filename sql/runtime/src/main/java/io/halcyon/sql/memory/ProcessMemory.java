@@ -10,16 +10,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The memory for the rows of all statements of the process. Thread-safe.
+/// The memory pool for the rows of all statements of the process. Thread-safe.
 ///
-/// Whoever can go to disk is refused when it is used up, and does so. For those who cannot, the
-/// statement that holds the most is cancelled, and what it holds counts as free from then on: it
-/// ends at its next batch. So that such room is not given away twice while that one has not ended,
-/// no more than half of the budget is lent.
+/// When the pool is exhausted, operators that can spill are refused and spill to disk. For
+/// operators that cannot, the statement that holds the most memory is cancelled. Its memory counts
+/// as free from then on, although the statement only stops at its next batch. To bound the
+/// overcommitment until then, the pool lends at most half of its budget.
 public final class ProcessMemory {
   private static final long PASSING_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
-  /// So much a session has in any case: others that never let go must not keep it from working.
+  /// Every session gets this much for temporary tables, so that sessions that never release memory
+  /// cannot starve it.
   private static final long TEMPORARY_BYTES_MIN = 16 << 10;
 
   private final long bytesMax;
@@ -31,9 +32,9 @@ public final class ProcessMemory {
   private final AtomicLong overdrawn = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
-  /// @param bytesMax what all statements may keep together
-  /// @param statementBytesMax what one may keep
-  /// @param space for what has no room
+  /// @param bytesMax the limit for all statements together
+  /// @param statementBytesMax the limit for one statement
+  /// @param space the disk space for spilled rows
   public ProcessMemory(long bytesMax, long statementBytesMax, SpillSpace space) {
     this.bytesMax = bytesMax;
     this.statementBytesMax = statementBytesMax;
@@ -42,12 +43,12 @@ public final class ProcessMemory {
 
   /// Opens the budget of a statement.
   ///
-  /// @param cancelled asked now and then: then the statement fails (57014)
+  /// @param cancelled polled periodically; if it is true, the statement fails (57014)
   public MemoryBudget statement(BooleanSupplier cancelled) {
     return new MemoryBudget(this, cancelled);
   }
 
-  /// Returns how many bytes are kept now.
+  /// Returns how many bytes are reserved.
   public long bytes() {
     return bytes.get();
   }
@@ -64,7 +65,7 @@ public final class ProcessMemory {
     return statementBytesMax;
   }
 
-  /// Takes memory if there is some.
+  /// Reserves memory if it is available.
   boolean offer(MemoryBudget to, long count) {
     if (bytes.addAndGet(count) > bytesMax) {
       bytes.addAndGet(-count);
@@ -74,15 +75,16 @@ public final class ProcessMemory {
     return true;
   }
 
-  /// Takes a little memory in any case, with which a statement can go on.
+  /// Reserves a small amount unconditionally, so that a statement can make progress.
   void grant(MemoryBudget to, long count) {
     bytes.addAndGet(count);
     holders.add(to);
   }
 
-  /// Takes memory for a statement that cannot do without, if need be from the largest one.
+  /// Reserves memory for a statement that cannot spill, cancelling the largest statement if
+  /// necessary.
   ///
-  /// @throws SqlError 53200, if that is this one
+  /// @throws SqlError 53200 if the requesting statement is the largest
   void require(MemoryBudget by, long count) {
     if (!offer(by, count)) {
       cancelLargest(by, count);
@@ -113,7 +115,7 @@ public final class ProcessMemory {
         .orElse(null);
   }
 
-  /// Returns the error of the statement that has to go.
+  /// Returns the error for the statement that is cancelled.
   SqlError exhausted() {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the statements of this router")
         .withDetail(
@@ -124,11 +126,11 @@ public final class ProcessMemory {
                 + "router.sql.memory-bytes-max.");
   }
 
-  /// Takes memory for temporary tables, or gives it back if the count is negative. They stay when
-  /// their statements end, and so may have only half of it.
+  /// Reserves memory for temporary tables, or releases it if the count is negative. They outlive
+  /// their statements, so they may use only half of the pool.
   ///
-  /// @param has what the session's have already
-  /// @throws SqlError 53200 if there is none
+  /// @param has the bytes that the session's temporary tables already use
+  /// @throws SqlError 53200 if the memory is not available
   public void changeTemporary(long count, long has) {
     if (temporary.addAndGet(count) > bytesMax / 2
         && count > 0
@@ -146,9 +148,9 @@ public final class ProcessMemory {
     bytes.addAndGet(count);
   }
 
-  /// Takes memory for values that are computed and soon gone.
+  /// Reserves memory for short-lived expression values.
   ///
-  /// @throws SqlError 53200 if there is none
+  /// @throws SqlError 53200 if the memory is not available
   void pass(long count) {
     if (passing.addAndGet(count) > PASSING_BYTES_MAX) {
       passed(count);
@@ -165,8 +167,8 @@ public final class ProcessMemory {
     passing.addAndGet(-count);
   }
 
-  /// Takes memory beyond the budget if there is some: for all together as much as one value may
-  /// take.
+  /// Reserves memory beyond the budget if possible. All overdrafts together are limited to the
+  /// maximum size of one value.
   boolean overdraw(long count) {
     if (overdrawn.addAndGet(count) > ValueLimit.BYTES_MAX) {
       repay(count);

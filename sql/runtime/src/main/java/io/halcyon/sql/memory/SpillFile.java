@@ -17,13 +17,13 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Rows in a temporary file: written one after another, then read as often as one likes. Owned by
-/// the statement's thread, which finds out here that it is cancelled.
+/// A temporary file of rows, which is written sequentially and can then be read any number of
+/// times. Owned by the statement's thread; reads and writes check for cancellation.
 ///
 /// Layout: pages of `length (4 B) | frames`, a frame being `for each column 0 if it is NULL
 /// throughout, else 1 (1 B) | the other columns`, as {@link RowsCodec} writes them.
 public final class SpillFile implements AutoCloseable {
-  /// About what a page has, and a frame at most, unless a single row has more.
+  /// The approximate size of a page, and the maximum size of a frame unless a single row is larger.
   private static final int PAGE_BYTES = 32 << 10;
 
   private final MemoryBudget budget;
@@ -44,14 +44,14 @@ public final class SpillFile implements AutoCloseable {
     this.channel = space.open();
   }
 
-  /// Writes rows behind those that are there.
+  /// Appends rows.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53100 if there is no room for them
+  /// @throws io.halcyon.sql.error.SqlError 53100 if the disk space is exhausted
   public void write(Batch rows) {
     write(rows, _ -> {});
   }
 
-  /// The same, and tells how many rows each frame has, which is read as one batch.
+  /// Appends rows and reports the row count of each frame. A frame is read back as one batch.
   void write(Batch rows, IntConsumer framed) {
     long rowBytes = Footprint.of(rows) / Math.max(1, rows.size()) + 1;
     int most = Math.clamp(PAGE_BYTES / rowBytes, 1, Batch.ROWS);
@@ -89,7 +89,7 @@ public final class SpillFile implements AutoCloseable {
     }
   }
 
-  /// Most columns that nobody looks at are NULL throughout.
+  /// Most unreferenced columns are NULL throughout.
   private static boolean isNull(Vector column) {
     if (column.nulls() == null) {
       return false;
@@ -102,7 +102,7 @@ public final class SpillFile implements AutoCloseable {
     return true;
   }
 
-  /// Writes the page and begins a new one.
+  /// Flushes the page and begins a new one.
   private void turn() {
     if (page.length() == 0) {
       return;
@@ -110,7 +110,7 @@ public final class SpillFile implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + page.length());
     bytes.putInt(page.length()).put(page.toBytes()).flip();
     if (page.length() > 4 * PAGE_BYTES) {
-      // A join writes to dozens of files at once: none may keep the room of a large row.
+      // A join writes to dozens of files at once, so none may retain the buffer of a large row.
       page = new ByteSink();
     } else {
       page.reset();
@@ -134,10 +134,10 @@ public final class SpillFile implements AutoCloseable {
     return end;
   }
 
-  /// Returns all rows; no more are written.
+  /// Returns all rows. No more may be written afterwards.
   public BatchSource read() {
     long all = position();
-    // Its buffer is not needed any more, and there may be many files.
+    // Release the write buffer, because there may be many files.
     page = new ByteSink();
     return read(0, all);
   }
@@ -147,7 +147,7 @@ public final class SpillFile implements AutoCloseable {
     return new Reader(from, to);
   }
 
-  /// Goes through a part of the file, a page at a time.
+  /// Reads a range of the file, one page at a time.
   private final class Reader implements BatchSource {
     private final long to;
     private long next;

@@ -12,19 +12,19 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The disk space for rows that have no room in memory, of all statements of the process.
-/// Thread-safe.
+/// The disk space for the spilled rows of all statements of the process. Thread-safe.
 ///
-/// A file loses its name as soon as it is open, so the system frees it when it is closed, or when
-/// the process ends, however that happens: there is nothing to clean up after a crash.
+/// A file is unlinked as soon as it is open, so the operating system frees it when it is closed or
+/// the process exits. There is nothing to clean up after a crash.
 public final class SpillSpace {
   private final Path directory;
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong written = new AtomicLong();
 
-  /// @param directory for the files; made, for the user alone, when it is first needed
-  /// @param bytesMax how many all files may have together; 0 for no files at all
+  /// @param directory the directory for the files; created on first use, accessible only to its
+  ///     owner
+  /// @param bytesMax the limit on the total size of the files; 0 disables spilling
   public SpillSpace(Path directory, long bytesMax) {
     this.directory = directory;
     this.bytesMax = bytesMax;
@@ -35,12 +35,12 @@ public final class SpillSpace {
     return Path.of(System.getProperty("java.io.tmpdir", "."));
   }
 
-  /// Returns whether there may be any files.
+  /// Returns whether spilling is enabled.
   public boolean exists() {
     return bytesMax > 0;
   }
 
-  /// Returns how many bytes there are now.
+  /// Returns how many bytes are in use.
   public long bytes() {
     return bytes.get();
   }
@@ -50,13 +50,13 @@ public final class SpillSpace {
     return written.get();
   }
 
-  /// Opens a new file that nobody else can.
+  /// Opens a new file that no other user can open.
   public FileChannel open() {
     try {
       if (!StrictFiles.isDirectory(directory)) {
         Files.createDirectories(directory, ofUserAlone());
       }
-      // Readable by the user alone, and never one that is there already.
+      // The file is readable only by its owner, and is never an existing one.
       Path file = Files.createTempFile(directory, "halcyon-spill-", ".rows");
       try {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -77,9 +77,9 @@ public final class SpillSpace {
         : new FileAttribute<?>[0];
   }
 
-  /// Takes room for bytes that are about to be written.
+  /// Reserves disk space for bytes that are about to be written.
   ///
-  /// @throws SqlError 53100, if there is none
+  /// @throws SqlError 53100 if the space is exhausted
   public void take(long count) {
     if (bytes.addAndGet(count) > bytesMax) {
       bytes.addAndGet(-count);
@@ -95,7 +95,7 @@ public final class SpillSpace {
     bytes.addAndGet(-count);
   }
 
-  /// Returns what a client is told of a failure of the disk.
+  /// Converts an I/O failure to the error for the client.
   public SqlError failed(String what, IOException failure) {
     String reason = String.valueOf(failure.getMessage());
     boolean full = reason.contains("No space left") || reason.contains("quota exceeded");

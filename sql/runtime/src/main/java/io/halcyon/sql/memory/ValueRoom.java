@@ -2,32 +2,35 @@ package io.halcyon.sql.memory;
 
 import io.halcyon.sql.value.Batch;
 
-/// Answers for the memory of the values that expressions make of a batch
-/// (docs/internals/admission-control.md#statement-memory), and says when their statement is to end.
+/// Accounts for the memory of the values that expressions compute from a batch
+/// (docs/internals/admission-control.md#statement-memory), and checks whether their statement is
+/// cancelled.
 @FunctionalInterface
 public interface ValueRoom {
   /// Counts nothing.
   ValueRoom ANY = _ -> {};
 
-  /// Large values were made, of so many bytes.
+  /// Reports that large values of `bytes` in total were allocated.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for them
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   void made(long bytes);
 
-  /// An expression is about to be evaluated: what was made of other rows is kept by now, or gone.
+  /// Called before an expression is evaluated. Values computed from other rows are by now either
+  /// accounted for elsewhere or unreachable.
   default void evaluating(Batch rows) {}
 
-  /// A step of the statement holds rows of so many bytes by now. Room for the most that any has
-  /// held is kept until the statement ends.
+  /// Reports that an operator holds `bytes` of rows. The peak over all operators stays reserved
+  /// until the statement ends.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   default void holding(long bytes) {}
 
-  /// A scan has read a page of so many bytes, which it holds until it is asked for more.
+  /// Reports that a scan has read a page of `bytes`, which it holds until it reads the next one.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for it
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   default void paged(long bytes) {}
 
-  /// Fails if nobody wants the values any more. Cheap: asked before each row that may be costly.
+  /// Throws if the statement is cancelled. It is cheap enough to call before each row that may be
+  /// costly.
   default void requireGoing() {}
 }

@@ -2,32 +2,32 @@ package io.halcyon.sql.regex;
 
 import java.util.List;
 
-/// A regular expression as a tree.
+/// A node in the syntax tree of a regular expression.
 sealed interface Node {
-  /// Nothing.
+  /// Matches the empty string.
   record Empty() implements Node {}
 
   /// One character of a set.
   record One(CharacterSet set) implements Node {}
 
-  /// One after the other.
+  /// A concatenation.
   record Sequence(List<Node> parts) implements Node {}
 
-  /// Any of several; at least two.
+  /// An alternation of at least two branches.
   record Choice(List<Node> branches) implements Node {}
 
-  /// Some times over.
+  /// A repetition.
   ///
   /// @param max -1 for no bound
-  /// @param greed none if that of the body counts, as for `{m}`
+  /// @param greed `NONE` if the body's preference applies, as for `{m}`
   record Repeat(Node body, int min, int max, Greed greed) implements Node {}
 
   /// `(…)`.
   record Capture(Node body, int number) implements Node {}
 
-  /// What holds between characters.
+  /// A zero-width assertion about a position.
   record Boundary(Kind kind) implements Node {
-    /// What must hold.
+    /// The kind of assertion.
     enum Kind {
       TEXT_START,
       TEXT_END,
@@ -40,7 +40,7 @@ sealed interface Node {
     }
   }
 
-  /// `(?=…)` and its kin.
+  /// A lookahead or lookbehind, such as `(?=…)`.
   record Look(Node body, boolean ahead, boolean negated) implements Node {}
 
   /// `\1`.

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class RegexEscapes {
   private RegexEscapes() {}
 
-  /// Returns the set that `\d` and its kin stand for, or null.
+  /// Returns the character set of a class shorthand such as `\d`, or null.
   static @Nullable CharacterSet shorthand(int c, boolean newlineStops) {
     return switch (c) {
       case 'd' -> CharacterSet.DIGIT;
@@ -23,7 +23,7 @@ final class RegexEscapes {
     return newlineStops ? set.negated().without('\n') : set.negated();
   }
 
-  /// Reads what follows a backslash and is one character.
+  /// Reads the single-character escape that follows a backslash.
   static int character(RegexParser parser) {
     int c = parser.next();
     return switch (c) {

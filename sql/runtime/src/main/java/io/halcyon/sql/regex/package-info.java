@@ -1,10 +1,10 @@
-/// PostgreSQL's advanced regular expressions: an engine of our own, because what matches is decided
-/// otherwise than in Java (the longest match, not the first), and because matching must take time
-/// in proportion to the text, whoever wrote the expression.
+/// PostgreSQL's advanced regular expressions. Java's engine is not used, because PostgreSQL chooses
+/// the longest match rather than the first, and because matching must take time linear in the text,
+/// even for an untrusted expression.
 ///
-/// An expression is parsed to a tree, and the tree is made an automaton whose states are followed
-/// all at once (Thompson 1968). Where the parts of a match are asked for, `Captures` divides it by
-/// running the automata of the parts forward and backward. Start with `Regex`.
+/// An expression is parsed to a tree and compiled to an automaton whose states are simulated in
+/// parallel (Thompson 1968). If capture groups are requested, `Captures` divides the match by
+/// running the automata of its parts forward and backward. Start with `Regex`.
 @NullMarked
 package io.halcyon.sql.regex;
 

@@ -3,10 +3,10 @@ package io.halcyon.sql.search;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsQuery.Joint;
 
-/// A query from which stop words have been left out. In a phrase they still take their places.
+/// A text search query with its stop words removed. In a phrase they still occupy their positions.
 ///
-/// @param before how many places are vacant before it; if it is empty, in it
-/// @param after the same behind it
+/// @param before the number of vacant positions before the query; if the query is empty, within it
+/// @param after the number of vacant positions after the query
 record Gapped(TsQuery query, int before, int after) {
   static final Gapped STOP_WORD = of(new TsQuery.Empty());
 

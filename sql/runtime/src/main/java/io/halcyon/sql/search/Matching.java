@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether documents match a query. Serves one call of a function, whose work it bounds.
+/// Matches documents against a text search query. An instance serves one function call and limits
+/// its work.
 public final class Matching {
   private static final long STEPS_MAX = 200_000_000;
 
-  /// Where a document has the terms of a query.
+  /// The positions of a query's terms in a document.
   interface Document {
-    /// Returns ascending positions; none if it has the term, but nobody knows where; null if it has
-    /// not.
+    /// Returns a term's positions in ascending order; empty if it occurs at unknown positions; null
+    /// if it does not occur.
     int @Nullable [] positions(Term term);
   }
 
@@ -65,7 +66,8 @@ public final class Matching {
     return positions.isEmpty() ? null : positions.stream().toArray();
   }
 
-  /// @throws SqlError 54001 if that is too much by now: nothing can cancel a call
+  /// @throws SqlError 54001 if the step limit is exceeded, which exists because a call cannot be
+  ///     cancelled
   void spend(long more) {
     steps += more;
     if (steps > STEPS_MAX) {
@@ -105,7 +107,7 @@ public final class Matching {
     return holds;
   }
 
-  /// Returns null if that depends on positions which are not known.
+  /// Returns the matches of a query; null if they depend on unknown positions.
   private @Nullable Found find(TsQuery query, Document document) {
     spend(1);
     return switch (query) {
@@ -131,7 +133,7 @@ public final class Matching {
     };
   }
 
-  /// Within a phrase, AND and OR ask for their operands at the same beginning.
+  /// Within a phrase, the operands of AND and OR are aligned at the same start position.
   private @Nullable Found find(Pair pair, @Nullable Found left, @Nullable Found right) {
     boolean either = pair.joint() == Joint.OR;
     boolean noLeft = left != null && !left.anywhere();

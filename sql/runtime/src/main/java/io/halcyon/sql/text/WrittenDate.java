@@ -8,7 +8,7 @@ import java.time.Year;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The numbers and the month name of a date, as they were written. Their roles follow from all of
+/// The numbers and the month name of a date literal, in input order. Their roles depend on all of
 /// them together: see {@link #layout}. Not thread-safe.
 final class WrittenDate {
   private static final int YEAR_MIN = -4713;
@@ -51,7 +51,7 @@ final class WrittenDate {
     roles = layout();
   }
 
-  /// Takes `yyyymmdd` or `yymmdd`.
+  /// Parses `yyyymmdd` or `yymmdd`.
   void setCompact(String digits) {
     errors.require(isEmpty());
     order = DateOrder.YMD;
@@ -117,7 +117,7 @@ final class WrittenDate {
     return beforeChrist ? 1 - year.value() : year.value();
   }
 
-  /// Checks the fields that were written, which need not be all.
+  /// Validates the fields that are present.
   void requireValid() {
     boolean leap = value('Y') == ABSENT || Year.isLeap(year());
     int month = month();
@@ -136,7 +136,7 @@ final class WrittenDate {
 
   /// Returns the days since 2000-01-01.
   ///
-  /// @param what is said to be out of range if the day is
+  /// @param what the type name for an out-of-range error
   int days(String what) {
     return days(what, Calendar.DATE_MIN);
   }

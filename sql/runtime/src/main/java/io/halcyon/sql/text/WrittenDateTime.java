@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A text's tokens sorted into a date, a time and a zone, each of which may be given once
-/// (PostgreSQL manual, 8.5.1 and B.1). Not thread-safe.
+/// Classifies the tokens of a literal into a date, a time and a zone, each of which may be given
+/// once (PostgreSQL manual, 8.5.1 and B.1). Not thread-safe.
 final class WrittenDateTime {
   private static final long JULIAN_MAX = 2_147_483_494L;
   private static final Pattern COMPACT_TIME_WITH_OFFSET =
@@ -198,7 +198,7 @@ final class WrittenDateTime {
     errors.require(modifiers.add(word.kind()));
   }
 
-  /// Returns the digits that follow `J` or `T`, and takes an offset that is joined to them.
+  /// Returns the digits that follow `J` or `T`, and records a zone offset that is attached to them.
   private String operand(Iterator<Token> following) {
     errors.require(following.hasNext());
     Token token = following.next();

@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A time of day as it was written, before `AM` or `PM` is applied.
+/// A parsed time of day, before `AM` or `PM` is applied.
 ///
-/// @param micros since the full hour; a leap second or a rounded fraction may pass its end
+/// @param micros since the full hour; a leap second or a rounded fraction may exceed the hour
 record WrittenTime(int hour, long micros) {
   static final WrittenTime MIDNIGHT = new WrittenTime(0, 0);
 
@@ -62,7 +62,7 @@ record WrittenTime(int hour, long micros) {
     return digits == null || digits.isEmpty() ? 0 : errors.integer(digits);
   }
 
-  /// Returns a fraction, written with its point, of so many microseconds.
+  /// Converts a fraction of a unit, including its decimal point, to microseconds.
   static long scaled(String fraction, long unitMicros) {
     return (long) Math.rint(Double.parseDouble("0" + fraction) * unitMicros);
   }

@@ -1,6 +1,6 @@
 package io.halcyon.sql.type;
 
-/// How values of a type are held: what a vector's array is made of.
+/// The in-memory representation of a SQL type: the element type of a vector's array.
 public enum Carrier {
   /// `boolean`.
   BOOLEAN,

@@ -5,13 +5,13 @@ import io.halcyon.sql.error.SqlState;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How texts are ordered, and which are equal. Types and descriptors contain it by value, because
+/// Defines the order and equality of strings. Types and descriptors contain it by value, because
 /// shards have no catalog. A type without one compares by code point.
 ///
 /// @param oid as in `pg_collation`; 0 for {@link #INDETERMINATE}
-/// @param locale as it was written
-/// @param deterministic whether code points break ties, so that only identical texts are equal
-/// @param version the ICU release that made the stored keys; null if it orders by code point
+/// @param locale as the user wrote it
+/// @param deterministic whether code points break ties, so that only identical strings are equal
+/// @param version the ICU version that produced the stored keys; null if it orders by code point
 /// @param explicit whether it comes from a `COLLATE` clause, and so overrides others
 public record Collation(
     int oid,
@@ -41,7 +41,7 @@ public record Collation(
     ICU
   }
 
-  /// Returns one of the current version.
+  /// Returns a collation with the current ICU version.
   public static Collation of(int oid, Provider provider, String locale, boolean deterministic) {
     boolean codePoints = provider == Provider.LIBC && CODE_POINTS.matcher(locale).matches();
     return new Collation(
@@ -53,7 +53,7 @@ public record Collation(
     return version != null;
   }
 
-  /// Returns whether its stored keys were made by another release of ICU.
+  /// Returns whether a different ICU version produced its stored keys.
   public boolean outdated() {
     return version != null && !version.equals(ICU_VERSION);
   }

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A data type. Two are the same if they have the same OID.
+/// A data type. Types are equal if they have the same OID.
 ///
-/// @param oid PostgreSQL's OID for what is built in
+/// @param oid for built-in types, PostgreSQL's OID
 /// @param name as in `pg_type`: `int4`
 /// @param displayName as in messages and in SQL, without a modifier: `integer`
 /// @param length bytes in PostgreSQL's storage; -1 if it varies
 /// @param category PostgreSQL's `typcategory`: `N` numbers, `S` strings, `A` arrays, ...
-/// @param preferred whether it is preferred among its category where a call is ambiguous
-/// @param elementOid of an array the type of its elements, else 0
-/// @param arrayOid the type of arrays of it; 0 if there is none
-/// @param delimiter between the elements of an array's text
-/// @param details what is known of a type that is not built in, or of a row's fields
-/// @param domain what values of this type are declared to be of; null for the type itself
-/// @param collation of its texts, or of its elements; null to compare by code point
+/// @param preferred whether it is preferred within its category when a call is ambiguous
+/// @param elementOid the element type of an array; otherwise 0
+/// @param arrayOid its array type; 0 if there is none
+/// @param delimiter separates the elements in an array's text form
+/// @param details the definition of a user-defined type, or the fields of a row
+/// @param domain the domain that the values are declared as; null for the base type
+/// @param collation the collation of its strings or elements; null to compare by code point
 public record SqlType(
     int oid,
     String name,
@@ -85,7 +85,7 @@ public record SqlType(
     return elementOid != 0 && length == -1;
   }
 
-  /// Returns how values are held.
+  /// Returns the in-memory representation of the values.
   public Carrier carrier() {
     return switch (oid) {
       case Types.BOOL_OID -> Carrier.BOOLEAN;
@@ -98,7 +98,7 @@ public record SqlType(
     };
   }
 
-  /// Returns whether this is one of the integers, whose values compare as such whatever their size.
+  /// Returns whether this is an integer type. Integers of different sizes compare directly.
   public boolean isInteger() {
     return oid == Types.INT2_OID || oid == Types.INT4_OID || oid == Types.INT8_OID;
   }
@@ -113,18 +113,18 @@ public record SqlType(
     return kind == Kind.COMPOSITE && details != null;
   }
 
-  /// Returns whether its values are rows, of whatever fields.
+  /// Returns whether this is a composite type or `record`.
   public boolean isRow() {
     return isComposite() || equals(Types.RECORD);
   }
 
-  /// Returns what is known of the fields of its rows; none if nothing is.
+  /// Returns the fields of a row type; empty if they are unknown.
   public List<TypeDetails.Field> fields() {
     return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
   }
 
-  /// Returns whether this is a `record` whose fields have names of their own, as the row of a
-  /// subquery has, and `ROW(…)` has not.
+  /// Returns whether this is a `record` with named fields, like the row of a subquery and unlike
+  /// `ROW(…)`.
   public boolean isLabelledRecord() {
     return equals(Types.RECORD) && !fields().isEmpty() && !fields().getFirst().name().equals("f1");
   }
@@ -138,8 +138,8 @@ public record SqlType(
     return fields().stream().map(each -> new TypeDetails.Field(each.name(), each.type())).toList();
   }
 
-  /// Returns whether its labels or fields, or those of its elements, may be others in a later
-  /// catalog.
+  /// Returns whether its labels or fields, or those of its elements, may change in a later catalog
+  /// version.
   public boolean isAlterable() {
     SqlType single = isArray() ? Types.elementOf(this) : this;
     return single.kind() == Kind.ENUM || single.isComposite();
@@ -153,7 +153,7 @@ public record SqlType(
     throw new IllegalStateException(name + " is no enum");
   }
 
-  /// Returns this type with what is known of the fields of its rows.
+  /// Returns this type with the given fields.
   public SqlType withFields(List<TypeDetails.Field> fields) {
     return new SqlType(
         oid,
@@ -172,7 +172,7 @@ public record SqlType(
         collation);
   }
 
-  /// Returns this type as a domain over it; null for the type itself.
+  /// Returns this type declared as a domain; with null, the base type.
   public SqlType declaredAs(@Nullable Domain as) {
     if (as == null && domain == null) {
       return this;
@@ -243,7 +243,7 @@ public record SqlType(
     return collation != null && !collation.deterministic();
   }
 
-  /// Returns whether stored keys of this type were made by another release of ICU.
+  /// Returns whether a different ICU version produced the stored keys of this type.
   public boolean hasOutdatedKeys() {
     return collation != null && collation.outdated();
   }

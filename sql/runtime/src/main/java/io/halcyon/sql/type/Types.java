@@ -163,7 +163,7 @@ public final class Types {
         oid, name, name, 4, SqlType.Kind.ENUM, 'E', false, 0, arrayOid, false, ',', labels, null);
   }
 
-  /// Returns a type of rows that has a name.
+  /// Returns a named composite type.
   public static SqlType compositeOf(
       int oid, String name, int arrayOid, List<TypeDetails.Field> fields) {
     return new SqlType(
@@ -182,8 +182,8 @@ public final class Types {
         null);
   }
 
-  /// Returns a type of lists of `element`, which is a user's, or an array: PostgreSQL has no arrays
-  /// of arrays, but a subquery may return several.
+  /// Returns the list type of `element`, which is a user-defined type or an array. PostgreSQL has
+  /// no arrays of arrays, but a subquery may return several arrays.
   public static SqlType listOf(SqlType element) {
     return new SqlType(
         element.arrayOid(),
@@ -202,7 +202,7 @@ public final class Types {
         element.collation());
   }
 
-  /// Returns whether values are OIDs that are written as names: `regclass` and its kin.
+  /// Returns whether values are OIDs that are displayed as names, such as `regclass`.
   public static boolean namesObjects(SqlType type) {
     return isOidLike(type.oid()) && type.name().startsWith("reg");
   }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Columns of NULLs, each made once: most batches have some that nobody looks at.
+/// Shared all-NULL vectors, one for each physical type. Most batches have unreferenced columns,
+/// which use them.
 final class Absent {
   private static final Map<Carrier, Vector> VECTORS = new EnumMap<>(Carrier.class);
 
@@ -22,13 +23,13 @@ final class Absent {
 
   private Absent() {}
 
-  /// Returns a vector of as many rows as a batch has at most.
+  /// Returns the all-NULL vector of the maximum batch size.
   static Vector of(Carrier carrier) {
     return Objects.requireNonNull(VECTORS.get(carrier));
   }
 
-  /// Returns the one of which a column is a part; null if it is of none.
-  @SuppressWarnings("ReferenceEquality") // Its parts share its bitmap.
+  /// Returns the shared vector of which a column is a slice, or null.
+  @SuppressWarnings("ReferenceEquality") // Slices share its bitmap.
   static @Nullable Vector like(Vector column) {
     Vector absent =
         of(

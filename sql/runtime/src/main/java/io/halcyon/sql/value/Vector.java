@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of one column or expression for the rows of a batch.
 ///
-/// The arrays are shared, not copied: whoever fills a vector hands it over and does not write to it
-/// again. An array may be longer than the vector. What stands in it where a row is NULL has no
-/// meaning, and must do no harm to a kernel that computes with it.
+/// The arrays are shared, not copied: the producer must not modify a vector after handing it over.
+/// An array may be longer than the vector. The array element of a NULL row is meaningless, but must
+/// be safe for a kernel to compute with.
 public sealed interface Vector
     permits BooleanVector, IntVector, LongVector, DoubleVector, ObjectVector {
   /// Returns how many rows there are.
@@ -21,13 +21,13 @@ public sealed interface Vector
 
   /// Returns the vector of the given rows, in their order.
   ///
-  /// @param count how many of `rows` count
+  /// @param count how many elements of `rows` are used
   Vector select(int[] rows, int count);
 
   /// Returns the same values with further rows NULL.
   Vector withNulls(long @Nullable [] nulls);
 
-  /// Returns the first rows alone, over the same array.
+  /// Returns a prefix of this vector that shares its array.
   Vector first(int rows);
 
   default boolean isNull(int row) {

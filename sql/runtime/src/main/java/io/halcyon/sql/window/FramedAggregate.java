@@ -17,22 +17,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate over frames. As long as a frame begins where the last one did and only grows, its
-/// new rows are taken in; else the frame is aggregated anew. A long frame that slides is not, if
-/// states can be merged: it is a state of its first rows, made beforehand for the rows that it may
-/// come to begin at, and one of the others ("Two-Stacks" in Tangwongsan, Hirzel and Schneider,
-/// "Low-Latency Sliding-Window Aggregation in Worst-Case Constant Time", 2017, section 3).
+/// Evaluates an aggregate over window frames. While a frame keeps its start and only grows, the new
+/// rows are accumulated; otherwise the frame is recomputed. A long sliding frame avoids
+/// recomputation if states can be merged: it combines a precomputed state of its first rows with a
+/// running state of the rest ("Two-Stacks" in Tangwongsan, Hirzel and Schneider, "Low-Latency
+/// Sliding-Window Aggregation in Worst-Case Constant Time", 2017, section 3).
 final class FramedAggregate implements WindowFunctions {
-  /// Shorter frames are sooner aggregated anew.
+  /// Shorter frames are faster to recompute.
   private static final int SLIDING_ROWS_MIN = 32;
 
-  /// A state is kept for one row of so many only: it takes more memory than a row.
+  /// Only one row in this many has a precomputed state, because a state takes more memory than a
+  /// row.
   private static final int TAIL_STEP = 16;
 
-  /// And for fewer where they would be more than so many.
+  /// The limit on precomputed states, beyond which the step grows.
   private static final int TAILS_MAX = 1 << 15;
 
-  /// Room is reserved only for what such a state takes beyond this.
+  /// Memory is reserved only for the part of a precomputed state that exceeds this size.
   private static final int TAIL_BYTES = 256;
 
   private final boolean merges;
@@ -43,7 +44,7 @@ final class FramedAggregate implements WindowFunctions {
   private final Frames frames;
   private final Aggregates.Call aggregate;
   private final OperatorMemory memory;
-  // The most that a state has kept.
+  // The peak size of the states, in bytes.
   private long reserved;
 
   FramedAggregate(
@@ -92,12 +93,12 @@ final class FramedAggregate implements WindowFunctions {
     };
   }
 
-  /// Frames without gaps.
+  /// Evaluates contiguous frames.
   private final class Sliding implements Run {
     private final WindowPartition partition;
     private final Frames.Walk walk;
-    // The accumulator has the rows from `middle` to `to`; `tails` those from `from` up to it: the
-    // last `step` of them, twice as many, and so on.
+    // The accumulator covers the rows from `middle` to `to`. `tails` cover the rows from `from` to
+    // `middle`: the last `step` of them, twice as many, and so on.
     private Accumulator accumulator = Aggregates.accumulator(aggregate);
     private List<@Nullable Object[]> tails = List.of();
     private int step = TAIL_STEP;
@@ -191,7 +192,7 @@ final class FramedAggregate implements WindowFunctions {
     }
   }
 
-  /// Reserves what states take now, unless they have taken more before.
+  /// Raises the reservation to `bytes`, if that is a new peak.
   private void keep(long bytes) {
     if (bytes > reserved) {
       memory.keep(bytes - reserved);

@@ -12,14 +12,14 @@ public final class AclText {
 
   private AclText() {}
 
-  /// @param grantee empty for everybody
+  /// @param grantee empty for `PUBLIC`
   public static String item(String grantee, String letters, String grantor) {
     return name(grantee) + "=" + letters + "/" + name(grantor);
   }
 
-  /// Returns who may do what with an object that has just been made, as `acldefault` does.
+  /// Returns the default privileges of a new object, as `acldefault` does.
   ///
-  /// @param kind the letter by which that function knows the kind of object
+  /// @param kind that function's letter for the kind of object
   public static List<String> ofNew(String kind, String owner) {
     List<String> items = new ArrayList<>();
     switch (kind) {
@@ -27,7 +27,7 @@ public final class AclText {
       case "f" -> items.add(item("", "X", owner));
       case "l", "T" -> items.add(item("", "U", owner));
       default -> {
-        // It is its owner's alone.
+        // Only the owner has privileges.
       }
     }
     if (!kind.equals("c")) {
@@ -36,7 +36,7 @@ public final class AclText {
     return items;
   }
 
-  /// Returns the letters of all privileges that there are on a kind of object.
+  /// Returns the letters of all privileges that apply to a kind of object.
   public static String allOf(String kind) {
     return switch (kind) {
       case "r" -> "arwdDxt";
