@@ -4,12 +4,12 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One action of `ALTER TABLE` and its kin.
+/// One action of `ALTER TABLE` or a related statement.
 public sealed interface AlterAction {
-  /// What is done to one column or attribute.
+  /// An action on one column or attribute.
   sealed interface ColumnAction extends AlterAction {}
 
-  /// What is done to the whole.
+  /// An action on the whole relation.
   sealed interface RelationAction extends AlterAction {}
 
   /// `ADD COLUMN`.
@@ -38,7 +38,7 @@ public sealed interface AlterAction {
   record SetDefault(Position at, @Nullable String column, Expression value)
       implements ColumnAction {}
 
-  /// An action on a column that needs no more than words and a value.
+  /// An action on a column that consists only of keywords and a value.
   ///
   /// @param action in upper case, for instance `SET NOT NULL`
   record ColumnChange(Position at, String column, String action, Option.@Nullable Value value)
@@ -78,10 +78,10 @@ public sealed interface AlterAction {
       Position at, QualifiedName partition, TableStatement.@Nullable PartitionBound bound)
       implements RelationAction {}
 
-  /// An action that is words and at most one name, for instance `ENABLE TRIGGER name`.
+  /// An action that consists of keywords and at most one name, for instance `ENABLE TRIGGER name`.
   ///
   /// @param action in upper case
-  /// @param suffix words behind the name; empty for nearly all
+  /// @param suffix the keywords after the name; usually empty
   record Simple(Position at, String action, @Nullable QualifiedName name, String suffix)
       implements RelationAction {}
 }

@@ -5,22 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An expression (PostgreSQL's `a_expr` with everything that it is made of).
+/// An expression (PostgreSQL's `a_expr` and its components).
 public sealed interface Expression {
-  /// Returns where it begins; for an infix operator, where the operator stands, as PostgreSQL
+  /// Returns the start position; for an infix operator, the operator's position, as PostgreSQL
   /// reports it.
   Position at();
 
-  /// A value that is written out.
+  /// A literal.
   sealed interface Constant extends Expression {}
 
-  /// Operands and what is done with them.
+  /// An operator applied to operands.
   sealed interface Operation extends Expression {}
 
-  /// What is true, false or unknown of its operands.
+  /// A test of operands whose result is true, false or unknown.
   sealed interface Predicate extends Expression {}
 
-  /// Everything that is one by itself.
+  /// A primary expression.
   sealed interface Term extends Expression {}
 
   /// `NULL`.
@@ -32,7 +32,7 @@ public sealed interface Expression {
   /// A number that fits an `int`.
   record IntegerLiteral(Position at, int value) implements Constant {}
 
-  /// Any other number, as written; its type (`bigint`, `numeric`) is the binder's business.
+  /// Any other number, as written. The binder chooses its type (`bigint`, `numeric`).
   record NumericLiteral(Position at, String text) implements Constant {}
 
   /// A string; of unknown type until it is bound.
@@ -43,7 +43,7 @@ public sealed interface Expression {
 
   /// `date '2026-01-01'`: the same as a cast of the string.
   ///
-  /// @param valueAt where the string begins, which is where its errors are
+  /// @param valueAt the position of the string, at which its errors are reported
   record TypedLiteral(Position at, TypeName type, Position valueAt, String value)
       implements Constant {}
 
@@ -53,7 +53,7 @@ public sealed interface Expression {
   /// A column, perhaps with table and schema; `*` and `t.*` where `star`.
   record ColumnRef(Position at, List<String> parts, boolean star) implements Term {}
 
-  /// A value and the steps into it.
+  /// A value with field selections and subscripts.
   record Indirection(Position at, Expression base, List<Accessor> path) implements Operation {}
 
   /// `operator operand`.
@@ -62,11 +62,12 @@ public sealed interface Expression {
   /// `left operator right`, comparisons included.
   record Binary(Position at, OperatorName operator, Expression left, Expression right)
       implements Operation {
-    /// So many links of a chain make a bound tree one level deeper, beyond the first so many.
+    /// Each segment of this many links, after the first, adds one level to the bound tree of a
+    /// chain.
     public static final int SEGMENT_LINKS = 128;
 
-    /// Returns this and the operations that are its left operand in turn, the first one first. A
-    /// chain may be too long to be walked by recursion.
+    /// Returns the chain of left-nested operations that ends with this one, innermost first. A
+    /// chain may be too long for recursion.
     public List<Binary> chain() {
       List<Binary> links = new ArrayList<>(2);
       for (Expression at = this; at instanceof Binary link; at = link.left()) {
@@ -90,7 +91,7 @@ public sealed interface Expression {
   /// @param test without `NOT`, which is `negated`
   record Is(Position at, Expression operand, IsTest test, boolean negated) implements Predicate {}
 
-  /// What `IS` asks.
+  /// The test that `IS` applies.
   enum IsTest {
     NULL,
     TRUE,
@@ -125,7 +126,7 @@ public sealed interface Expression {
   record InQuery(Position at, Expression operand, Query query, boolean negated)
       implements Predicate {}
 
-  /// `operand [NOT] LIKE pattern [ESCAPE escape]` and its kin.
+  /// `operand [NOT] LIKE pattern [ESCAPE escape]`, also with `ILIKE` or `SIMILAR TO`.
   record Like(
       Position at,
       PatternKind kind,
@@ -204,7 +205,7 @@ public sealed interface Expression {
   /// @param precision as in `CURRENT_TIME(3)`; null if none is given
   record ContextValue(Position at, ContextKind kind, @Nullable Integer precision) implements Term {}
 
-  /// The values that a statement takes from its session and moment.
+  /// The values that a statement takes from its session and the current time.
   enum ContextKind {
     CURRENT_CATALOG,
     CURRENT_DATE,
@@ -228,7 +229,7 @@ public sealed interface Expression {
       @Nullable Window over)
       implements Term {}
 
-  /// What stands between a call's parentheses, and `WITHIN GROUP`.
+  /// The contents of a call's parentheses, and `WITHIN GROUP`.
   ///
   /// @param variadic whether `VARIADIC` precedes the last argument
   /// @param orderBy the order in the parentheses, or that of `WITHIN GROUP` if `withinGroup`
@@ -239,7 +240,7 @@ public sealed interface Expression {
       List<SortItem> orderBy,
       boolean withinGroup) {}
 
-  /// What precedes a call's arguments; `STAR` stands for `(*)`.
+  /// The quantifier before a call's arguments; `STAR` stands for `(*)`.
   enum CallQuantifier {
     NONE,
     ALL,

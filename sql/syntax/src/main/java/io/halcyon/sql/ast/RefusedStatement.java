@@ -2,10 +2,10 @@ package io.halcyon.sql.ast;
 
 import io.halcyon.sql.error.Position;
 
-/// A statement of PostgreSQL's grammar for objects that Halcyon does not have.
+/// A statement of PostgreSQL's grammar for objects that Halcyon does not support.
 ///
-/// Its syntax has been checked like any other's; nothing is kept of it but the text, because it
-/// will be answered with 0A000 (feature not supported) and the command's name.
+/// The parser checks its syntax but retains only the text, because execution fails with 0A000
+/// (feature not supported) and the command's name.
 ///
 /// @param command for instance `CREATE OPERATOR CLASS`
 /// @param text the tokens of the statement, one space apart

@@ -38,7 +38,8 @@ public sealed interface TableStatement extends Statement {
       boolean withData)
       implements TableStatement {}
 
-  /// `ALTER TABLE` and what has the same actions: indexes, views, sequences, types, domains.
+  /// `ALTER TABLE`, and `ALTER` of the objects that share its actions: indexes, views, sequences,
+  /// types, domains.
   record AlterTable(
       Position at,
       ObjectKind kind,
@@ -102,7 +103,7 @@ public sealed interface TableStatement extends Statement {
   record AlterSequence(Position at, boolean ifExists, QualifiedName name, List<Option> options)
       implements TableStatement {}
 
-  /// What stands in a table's parentheses.
+  /// An element in the parentheses of `CREATE TABLE`.
   sealed interface TableElement {}
 
   /// A column.
@@ -128,7 +129,7 @@ public sealed interface TableStatement extends Statement {
   /// `PARTITION OF parent bound`.
   record PartitionOf(QualifiedName parent, PartitionBound bound) {}
 
-  /// Which rows a partition has.
+  /// The bound that determines a partition's rows.
   sealed interface PartitionBound {}
 
   /// `DEFAULT`.
@@ -146,7 +147,7 @@ public sealed interface TableStatement extends Statement {
   /// `PARTITION BY strategy (…)`.
   record PartitionBy(Position at, String strategy, List<IndexElement> keys) {}
 
-  /// What follows a table's parentheses.
+  /// The clauses after a table's parentheses.
   ///
   /// @param options of `WITH (…)`
   /// @param distributeBy columns of `DISTRIBUTE BY`, an extension; empty for the default
@@ -158,7 +159,7 @@ public sealed interface TableStatement extends Statement {
       @Nullable String tablespace,
       List<String> distributeBy) {}
 
-  /// What becomes of a temporary table's rows.
+  /// The `ON COMMIT` action of a temporary table.
   enum OnCommit {
     UNSPECIFIED,
     PRESERVE_ROWS,

@@ -2,9 +2,10 @@ package io.halcyon.sql.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// Why a statement cannot be answered: PostgreSQL's code and words, for the client.
+/// A statement's failure, with PostgreSQL's SQLSTATE and message for the client.
 ///
-/// Has no stack trace: it speaks of the client's statement and data, not of our code. Immutable.
+/// Has no stack trace, because it describes the client's statement and data rather than the
+/// server's code. Immutable.
 public final class SqlError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -16,7 +17,7 @@ public final class SqlError extends RuntimeException {
   private final @Nullable String context;
   private final int row;
 
-  /// What of the schema an error is about; null where it is about nothing of the kind.
+  /// The schema objects that an error concerns. A component is null if it does not apply.
   public record Subject(
       @Nullable String schema,
       @Nullable String table,
@@ -52,17 +53,17 @@ public final class SqlError extends RuntimeException {
     this(sqlState, message, null, null, at, null, null, -1);
   }
 
-  /// Returns the error of what PostgreSQL can do and Halcyon cannot.
+  /// Returns the error for a PostgreSQL feature that Halcyon does not support.
   public static SqlError unsupported(String what) {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported");
   }
 
-  /// Returns the error of what PostgreSQL can do and Halcyon cannot.
+  /// Returns the error for a PostgreSQL feature that Halcyon does not support.
   public static SqlError unsupported(String what, Position at) {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported", at);
   }
 
-  /// Returns the error of a statement that somebody has cancelled.
+  /// Returns the error for a statement that a user has cancelled.
   public static SqlError cancelled() {
     return new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
   }
@@ -79,39 +80,39 @@ public final class SqlError extends RuntimeException {
     return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row);
   }
 
-  /// Returns this error with what was being done, such as the line of a `COPY`.
+  /// Returns this error with a context, such as the line of a `COPY`.
   public SqlError withContext(String text) {
     return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1);
   }
 
-  /// Returns this error as one about a row of the batch that is being written.
+  /// Returns this error attributed to a row of the batch that is being written.
   public SqlError inRow(int index) {
     return new SqlError(sqlState, message(), detail, hint, at, subject, context, index);
   }
 
-  /// Returns what was being done; null if the statement says it all.
+  /// Returns the context; null if there is none.
   public @Nullable String context() {
     return context;
   }
 
-  /// Returns the index that {@link #inRow} has given it; -1 if it has none.
+  /// Returns the row index set by {@link #inRow}; -1 if there is none.
   public int row() {
     return row;
   }
 
-  /// Returns this error at a place of the statement, unless it has one already.
+  /// Returns this error with a position in the statement, unless it already has one.
   public SqlError at(Position place) {
     return at == null
         ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row)
         : this;
   }
 
-  /// Returns this error as one of what stands in no statement.
+  /// Returns this error without a position.
   public SqlError nowhere() {
     return new SqlError(sqlState, message(), detail, hint, null, subject, context, row);
   }
 
-  /// Returns what of the schema it is about; null if that is nothing.
+  /// Returns the schema objects that the error concerns, or null.
   public @Nullable Subject subject() {
     return subject;
   }
@@ -132,23 +133,23 @@ public final class SqlError extends RuntimeException {
     return hint;
   }
 
-  /// Returns whether it is about a value that was computed, rather than the statement or the
-  /// server: of class 21, 22 or 23.
+  /// Returns whether the error concerns a computed value, rather than the statement or the server:
+  /// SQLSTATE class 21, 22 or 23.
   public boolean isOfValue() {
     return sqlState.startsWith("21") || sqlState.startsWith("22") || sqlState.startsWith("23");
   }
 
-  /// Returns where in `sql` the error is: characters counted from 1, or 0 if it is nowhere.
+  /// Returns the error's position in `sql`, in characters counted from 1; 0 if it has none.
   public int position(String sql) {
     return at == null ? 0 : sql.codePointCount(0, Math.min(at.offset(), sql.length())) + 1;
   }
 
-  /// Returns the error for what is nested too deeply: 54001.
+  /// Returns the error for excessive nesting: 54001.
   public static SqlError tooDeep() {
     return new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
   }
 
-  /// Returns what a client is told of something that nobody has expected.
+  /// Converts an unexpected exception to the error for the client.
   public static SqlError unexpected(Throwable problem) {
     return problem instanceof StackOverflowError
         ? tooDeep()

@@ -1,12 +1,12 @@
 package io.halcyon.sql.lexer;
 
-/// What a token is.
+/// The kind of a token.
 public enum TokenKind {
   /// A name that is no keyword, or any quoted name; the text is folded and unescaped.
   IDENTIFIER,
   /// A keyword; the text is in lower case.
   KEYWORD,
-  /// Punctuation or an operator that the grammar knows by itself; `!=` has the text `<>`.
+  /// Punctuation or an operator that the grammar treats specially; `!=` has the text `<>`.
   SYMBOL,
   /// Any other operator.
   OPERATOR,
@@ -22,7 +22,7 @@ public enum TokenKind {
   NUMERIC,
   /// `$n`; the text is the digits.
   PARAMETER,
-  /// Not a token; a `SyntaxError` is kept for whoever gets so far.
+  /// A lexical error. Its `SyntaxError` is thrown only if the parser reaches this point.
   ERROR,
   /// The end of the text.
   END

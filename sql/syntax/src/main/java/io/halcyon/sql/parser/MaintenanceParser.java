@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `EXPLAIN`, `VACUUM`, `ANALYZE`, `REINDEX`, `CLUSTER`.
+/// Parses `EXPLAIN`, `VACUUM`, `ANALYZE`, `REINDEX`, `CLUSTER`.
 final class MaintenanceParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -147,7 +147,7 @@ final class MaintenanceParser {
     return new MaintenanceStatement.Cluster(at, list, table, index);
   }
 
-  /// Reads `PAUSE JOB n` and its kin, whose words are no keywords.
+  /// Reads `PAUSE JOB n` and the other job commands, whose words are not keywords.
   MaintenanceStatement controlJob() {
     Position at = cursor.position();
     int first = cursor.index();

@@ -7,8 +7,8 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenKind;
 import io.halcyon.sql.lexer.TokenList;
 
-/// Statements on objects that Halcyon does not have: their syntax is checked, and they are kept as
-/// text. Here those of `ALTER` and what stands alone; see `DefinitionParser` for those of `CREATE`.
+/// Parses statements on objects that Halcyon does not support: it checks their syntax and retains
+/// only their text. Covers `ALTER` and standalone commands; see `DefinitionParser` for `CREATE`.
 final class RefusedParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -24,7 +24,7 @@ final class RefusedParser {
     this.references = new ObjectRefParser(grammar);
   }
 
-  /// Makes the statement whose tokens go from `start` to the current one.
+  /// Creates the statement from the tokens between `start` and the current one.
   RefusedStatement refused(Position at, int start, String command) {
     TokenList tokens = cursor.tokens();
     StringBuilder text = new StringBuilder();

@@ -7,7 +7,7 @@ import io.halcyon.sql.ast.Option;
 import java.util.List;
 import java.util.Locale;
 
-/// Prints the actions of `ALTER TABLE` and its kin.
+/// Prints the actions of `ALTER TABLE` and related statements.
 final class AlterPrinter {
   private final SqlText out;
   private final TablePrinter tables;
