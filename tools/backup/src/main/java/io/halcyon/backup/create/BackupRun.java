@@ -20,28 +20,28 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Takes one backup: all shards at one timestamp, some of them at a time, each into files of its
-/// own. Memory is bounded by a few pages for each shard under way. The place has a backup only when
-/// this has ended well.
+/// Takes one backup: it exports all shards at one timestamp, several at a time, each into its own
+/// files. Memory is bounded by a few pages for each shard in progress. The target contains a backup
+/// only after the run has succeeded.
 ///
-/// Should tokens move between shards meanwhile, it goes on from the key that all shards have
-/// reached, at the same timestamp (docs/internals/mvcc-storage.md#garbage-collection).
+/// If tokens move between shards meanwhile, the run resumes at the same timestamp from the key that
+/// all shards have reached (docs/internals/mvcc-storage.md#garbage-collection).
 ///
 /// Used by one thread.
 public final class BackupRun {
-  /// What to back up.
+  /// The parameters of a backup.
   ///
-  /// @param to an empty place
+  /// @param to an empty location
   /// @param at packed timestamp; 0: now
-  /// @param base a backup of which only what is newer is taken; null: everything
-  /// @param range of keys
+  /// @param base the base of an incremental backup; null for a full backup
+  /// @param range the keys to back up
   public record Request(
       BackupDirectory to, long at, @Nullable BackupDirectory base, KeyRange range) {}
 
   private static final int PAGE_BYTES = 2 << 20;
   private static final long FILE_BYTES = 64L << 20;
 
-  /// Rings in a row under which it has not come any further.
+  /// The limit on consecutive ring changes without progress.
   private static final int FRUITLESS_MAX = 20;
 
   private final Exports cluster;
@@ -64,8 +64,8 @@ public final class BackupRun {
 
   /// Takes the backup.
   ///
-  /// @throws BackupException if the target is not empty, or the base does not fit
-  /// @throws io.halcyon.core.failure.HalcyonException if the cluster cannot deliver it
+  /// @throws BackupException if the target is not empty, or the base is incompatible
+  /// @throws io.halcyon.core.failure.HalcyonException if the cluster cannot deliver the data
   /// @throws IOException if a file cannot be written
   public Manifest run() throws IOException, InterruptedException {
     Manifest base = base();
@@ -162,7 +162,7 @@ public final class BackupRun {
         files);
   }
 
-  /// Returns where the base is, as seen from the new backup: both may be moved together.
+  /// Returns the base's location relative to the new backup, so that both can be moved together.
   private String location() {
     BackupDirectory place = request.base();
     if (place == null) {

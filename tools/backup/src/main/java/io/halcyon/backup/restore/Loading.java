@@ -21,13 +21,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Loads records in batches, a few at a time. Once the cluster has told its ring, a batch has the
-/// records of one shard, which ingests it as one file. Used by one thread.
+/// Loads records into the cluster in batches, with a few requests in flight. Once the cluster has
+/// reported its ring, a batch has the records of one shard, which ingests it as one file. Used by
+/// one thread.
 final class Loading implements AutoCloseable {
   /// With one more record a batch must fit into a message, and should fit into a file.
   private static final int BATCH_BYTES = (2 << 20) - (64 << 10);
 
-  /// Of the batches of all shards together.
+  /// The limit on the buffered batches of all shards together.
   private static final long GATHERED_BYTES_MAX =
       Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -50,14 +51,14 @@ final class Loading implements AutoCloseable {
   private boolean sql;
   private long written;
 
-  /// @param full whether the backup is: then it has every key for the first time
+  /// @param full whether the records come from a full backup, so that no key has been loaded before
   Loading(BackupConnection connection, boolean full) {
     this.connection = connection;
     this.full = full;
   }
 
-  /// Takes a record if it is wanted; waits while too much is under way. Returns whether it has
-  /// filled a batch.
+  /// Adds a record if the filter selects it; blocks while too many requests are in flight. Returns
+  /// whether the record filled a batch.
   boolean add(RecordReader record, Wanted wanted) throws InterruptedException {
     if (record.isSql() != sql) {
       flush();

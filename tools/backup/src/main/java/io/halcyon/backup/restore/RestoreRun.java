@@ -12,38 +12,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Gatherers;
 
-/// Restores a backup, with all that it adds to, into a cluster.
+/// Restores a backup and its chain of bases into a cluster.
 ///
-/// Nothing is written before every file that is needed has been read and found whole. Then the
-/// backups are written one after the other, oldest first, each in key order, and then the log.
-/// Tables are written where nobody sees them, and appear at the end, all at once. Key-value pairs
-/// appear as they are written; a restore of them that was interrupted is run again, with
-/// `overwrite`.
+/// Nothing is written before every required file has been read and verified. Then the backups are
+/// loaded oldest first, each in key order, followed by the log. Tables are written under invisible
+/// storage ids and are published atomically at the end. Key-value pairs become visible as they are
+/// written; an interrupted restore of them must be repeated with `overwrite`.
 ///
 /// Used by one thread.
 public final class RestoreRun {
-  /// What to restore.
+  /// The parameters of a restore.
   ///
   /// @param from a continuous backup, or the newest backup of a chain
   /// @param at packed timestamp; 0: the latest
-  /// @param range of keys, if everything is selected
-  /// @param overwrite whether key-value pairs may be there already
+  /// @param range the keys to restore, if everything is selected
+  /// @param overwrite whether key-value pairs may already exist
   public record Request(
       BackupDirectory from, long at, KeyRange range, Selection selection, boolean overwrite) {}
 
-  /// What was done.
+  /// The result of a restore.
   ///
-  /// @param timestamp packed; what the cluster holds now is of this moment
-  /// @param written records, deletions included
-  /// @param notes sentences about what was left out
+  /// @param timestamp the packed timestamp of the restored data
+  /// @param written the number of records written, including deletions
+  /// @param notes sentences about what was skipped
   public record Result(long timestamp, long written, List<String> notes) {}
 
-  /// Each takes some megabytes of memory while it is read.
+  /// Each shard's files take some megabytes of memory while they are read.
   private static final int SHARDS_MERGED_MAX = 16;
 
   private static final int RECORDS_UNTOLD_MAX = 100_000;
 
-  /// Of the log's changes that are sorted, and reduced to the last of each key, at a time.
+  /// How many bytes of the log's changes are sorted at a time, and reduced to the last change of
+  /// each key.
   private static final long CHANGE_BYTES_MAX =
       Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -59,12 +59,12 @@ public final class RestoreRun {
     this.watcher = watcher;
   }
 
-  /// Restores.
+  /// Runs the restore.
   ///
-  /// @throws BackupException if the backup is damaged, or the cluster is not empty: then nothing
-  ///   was written
-  /// @throws io.halcyon.core.failure.HalcyonException if the cluster failed, or cannot take the
-  ///   tables: then key-value pairs may be written, and no table
+  /// @throws BackupException if the backup is damaged, or the cluster is not empty; nothing was
+  ///     written
+  /// @throws io.halcyon.core.failure.HalcyonException if the cluster failed, or cannot accept the
+  ///     tables; key-value pairs may have been written, but no table
   public Result run() throws IOException, InterruptedException {
     RestorePoint point = RestorePoint.of(request.from(), request.at());
     Chain chain = point.chain();
@@ -91,12 +91,12 @@ public final class RestoreRun {
     }
   }
 
-  /// @param point whose log is verified
+  /// @param point a restore point whose log has been verified
   private void load(RestorePoint point, Wanted wanted) throws IOException, InterruptedException {
     Chain chain = point.chain();
     var _ = new Verification(chain, wanted::meets, watcher).run();
     double all = Math.max(1, chain.records());
-    // What a later backup has of a key replaces what an earlier one has.
+    // A later backup's record for a key replaces an earlier backup's.
     for (Chain.Link link : chain.links()) {
       List<List<DataFile>> shards = link.byShard(wanted::meets);
       for (var some : shards.stream().gather(Gatherers.windowFixed(SHARDS_MERGED_MAX)).toList()) {
@@ -118,7 +118,7 @@ public final class RestoreRun {
     load(changes, wanted);
   }
 
-  /// Returns when all are committed, since the next changes may be of the same keys.
+  /// Returns when all changes are committed, because the next ones may have the same keys.
   private void load(LatestRecords changes, Wanted wanted) throws InterruptedException {
     try (Loading loading = new Loading(connection, false)) {
       changes.drain(record -> loading.add(record, wanted));

@@ -11,19 +11,20 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Which records of a backup are restored, and under which keys. Immutable; thread-safe.
+/// Selects the records of a backup that are restored, and maps their storage ids. Immutable;
+/// thread-safe.
 final class Wanted {
   private final KeyRange pairs;
   private final NavigableMap<Integer, Integer> numbers;
 
-  /// @param pairs range of the key-value pairs
-  /// @param numbers what the numbers of SQL's keys are replaced by; others are left out
+  /// @param pairs the range of the key-value pairs
+  /// @param numbers maps old storage ids to new ones; SQL records with other ids are skipped
   Wanted(KeyRange pairs, Map<Integer, Integer> numbers) {
     this.pairs = pairs;
     this.numbers = Collections.unmodifiableNavigableMap(new TreeMap<>(numbers));
   }
 
-  /// Returns whether a file may have such records.
+  /// Returns whether a file may contain selected records.
   boolean meets(DataFile file) {
     if (pairs.meets(file.firstKey(), file.lastKey())) {
       return true;
@@ -43,7 +44,7 @@ final class Wanted {
     return record.isSql() ? numbers.containsKey(record.number()) : pairs.contains(record);
   }
 
-  /// Adds a record to others if it is wanted; returns whether it is.
+  /// Copies a record to a writer if it is selected; returns whether it is.
   boolean copy(RecordReader record, RecordWriter to) {
     if (record.isSql()) {
       Integer number = numbers.get(record.number());

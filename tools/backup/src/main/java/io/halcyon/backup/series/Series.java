@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The backups in the folders of one place, and their rotation: a full backup, incremental ones
-/// that add to one another, then a full one again. A rotation adds to and deletes only the backups
-/// that a rotation made (see {@link SeriesFolders}).
+/// The backups in the folders of one location, and their rotation: a full backup, a chain of
+/// incremental ones, then a full one again. Rotation extends and deletes only backups that rotation
+/// created (see {@link SeriesFolders}).
 ///
 /// Used by one thread; only one process may add to a series at a time.
 public final class Series {
@@ -32,7 +32,7 @@ public final class Series {
 
   /// A finished backup.
   ///
-  /// @param rotated whether a rotation made it
+  /// @param rotated whether rotation created it
   public record Member(BackupDirectory directory, Manifest manifest, boolean rotated) {
     private Instant time() {
       return Instant.ofEpochMilli(HlcTimestamp.millisOf(manifest.timestamp()));
@@ -57,12 +57,12 @@ public final class Series {
   private record Contents(
       List<Member> members, List<Unreadable> unreadable, List<BackupDirectory> unfinished) {}
 
-  /// @param place where the folders are; its key is that of all backups
+  /// @param place the location of the folders; its encryption key is that of all backups
   public Series(BackupDirectory place) {
     this.place = place;
   }
 
-  /// Returns where a backup goes that begins now.
+  /// Returns the directory for a backup that begins now.
   public BackupDirectory next(Instant now) {
     return place.at(SeriesFolders.name(now));
   }
@@ -96,7 +96,8 @@ public final class Series {
     return found;
   }
 
-  /// A rotated backup is of the second in its name; any other is older than its manifest file.
+  /// A rotated backup's timestamp lies within the second in its name; any other backup is older
+  /// than its manifest file.
   private static Instant latestTime(BackupDirectory folder) throws IOException {
     Instant started = SeriesFolders.started(folder);
     return started == null
@@ -104,9 +105,9 @@ public final class Series {
         : started.plusSeconds(1);
   }
 
-  /// Returns the finished backup with the latest timestamp, whoever made it.
+  /// Returns the finished backup with the latest timestamp, rotated or not.
   ///
-  /// @throws BackupException if there is none, or one that cannot be read may be newer
+  /// @throws BackupException if there is none, or an unreadable backup may be newer
   public BackupDirectory newest() throws IOException {
     Contents contents = contents();
     if (contents.members().isEmpty()) {
@@ -129,11 +130,11 @@ public final class Series {
     return newest.directory();
   }
 
-  /// Returns the backup that the next one adds to; null if that is to be a full one.
+  /// Returns the base of the next backup; null if that must be a full backup.
   ///
   /// @param members oldest first
-  /// @param cluster id of the one that is backed up
-  /// @param fullEvery how old a full backup becomes before there is another one
+  /// @param cluster the id of the cluster that is backed up
+  /// @param fullEvery the age at which a full backup is followed by another
   public static @Nullable BackupDirectory base(
       List<Member> members, String cluster, Duration fullEvery, Instant now) {
     List<Member> rotated = members.stream().filter(Member::rotated).toList();
@@ -187,7 +188,7 @@ public final class Series {
     // By id, not by place: a base that was moved can be moved back.
     Set<String> needed = new HashSet<>();
     List<String> deleted = new ArrayList<>();
-    // Newest first: a backup comes before its base, and what is left of a chain can be restored.
+    // Newest first: a backup is deleted before its base, so the rest of a chain stays restorable.
     for (Member member : contents.members().reversed()) {
       Manifest.Base base = member.manifest().base();
       if (expired.contains(member.place())

@@ -3,13 +3,13 @@ package io.halcyon.backup.store;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// A file that is being written. It is there when {@link #finish} has returned, and not before;
-/// closing it earlier gives it up. Owned by one thread.
+/// A file that is being written. It becomes visible only when {@link #finish} returns; closing it
+/// earlier discards it. Owned by one thread.
 public interface FileDraft extends AutoCloseable {
-  /// Returns where its bytes go. Closing that does nothing.
+  /// Returns the stream for the file's contents. Closing the stream has no effect.
   OutputStream out();
 
-  /// Makes it a file that survives a crash, in place of one that was there.
+  /// Makes the file durable and visible, replacing any existing file.
   void finish() throws IOException;
 
   @Override

@@ -18,18 +18,18 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
-/// An object that is uploaded in parts, while it is written; in one piece if it is small. It is not
-/// there before all parts are. Memory: one part.
+/// Uploads an object in parts while it is written, or in one request if it is small. The object
+/// becomes visible only when the upload completes. Buffers one part.
 ///
-/// Every upload carries `Content-MD5`: buckets with Object Lock require a checksum, and this is the
-/// one that all stores know.
+/// Every upload carries `Content-MD5`: buckets with Object Lock require a checksum, and all stores
+/// support this one.
 final class ObjectDraft implements FileDraft {
-  /// The smallest that is allowed is 5 MiB.
+  /// The minimum part size that S3 allows is 5 MiB.
   private static final int PART_BYTES = 8 << 20;
 
   private static final int FIRST_BYTES = 64 << 10;
 
-  /// Statuses of `NoSuchUpload`, and of `InvalidPart`, which some servers answer instead.
+  /// The statuses of `NoSuchUpload`, and of `InvalidPart`, which some servers return instead.
   private static final Set<Integer> UPLOAD_GONE = Set.of(400, 404);
 
   private final BucketRequests requests;
@@ -144,7 +144,7 @@ final class ObjectDraft implements FileDraft {
     uploads.completed(key);
   }
 
-  /// Completing is not idempotent: after a lost answer the retry is refused, since the upload is
+  /// Completing is not idempotent: after a lost response the retry is refused, since the upload is
   /// gone. Then the object's contents decide.
   private void complete(String id) throws IOException {
     try {
