@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/// Waits until nodes that are decommissioned hold nothing; a picocli mixin.
+/// Waits until decommissioned nodes have no replicas left; a picocli mixin.
 final class Emptying {
   private static final long POLL_MILLIS = 500;
 
@@ -26,7 +26,7 @@ final class Emptying {
       description = "How long to wait for completion (${DEFAULT-VALUE}); exit code 1 on timeout.")
   private Duration patience = Duration.ZERO;
 
-  /// Returns how many replicas are left on the nodes when none are, or the time is over.
+  /// Waits until the nodes have no replicas or the timeout expires, and returns how many are left.
   ///
   /// @param before how many they have now
   long await(AdminConnection admin, Set<Long> nodes, long before, Terminal terminal) {
@@ -42,7 +42,8 @@ final class Emptying {
                 .filter(shard -> nodes.contains(shard.getMove().getFrom()))
                 .mapToDouble(shard -> MoveReport.of(shard, cluster).copied())
                 .sum();
-        // Between the end of a copy and that of its move neither counts.
+        // Never go backwards: between the end of a copy and the end of its move, neither is
+        // counted.
         done = Math.max(done, (before - left + copied) / before);
         progress.at(before - left, done);
       }
@@ -54,7 +55,7 @@ final class Emptying {
     return left;
   }
 
-  /// Counts what the nodes hold; what is on its way to them may have a vote already.
+  /// Counts the nodes' replicas, including incoming ones, which may already be voters.
   static long replicas(ClusterState state, Set<Long> nodes) {
     return state.getShardsList().stream()
         .flatMap(shard ->

@@ -9,9 +9,9 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import org.jspecify.annotations.Nullable;
 
-/// How far a replica is on its way to another node.
+/// The progress of a replica's move to another node.
 ///
-/// @param copy null unless the store is being copied, or waits for that
+/// @param copy null unless the copy of the store is running or queued
 /// @param down whether the node that gains the replica is down
 record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy, boolean down) {
   static MoveReport of(ShardRecord shard, GetClusterResponse cluster) {
@@ -28,14 +28,14 @@ record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy, boolean down) {
             .anyMatch(node -> node.getLiveness() == NodeRecord.Liveness.DOWN));
   }
 
-  /// Returns how much of the store has been copied, between 0 and 1; 0 if that is not under way.
+  /// Returns the copied fraction of the store, from 0 to 1; 0 if no copy is in progress.
   double copied() {
     return copy == null || copy.getBytes() == 0
         ? 0
         : (double) copy.getBytesCopied() / copy.getBytes();
   }
 
-  /// @param figures whether to add what the words say as numbers
+  /// @param figures whether to add the progress as numeric columns
   Row row(boolean figures) {
     long to = shard.getMove().getTo();
     long from = shard.getMove().getFrom();

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Takes nodes out of service, for a while or for good.
+/// Takes nodes out of service, temporarily or permanently.
 @Command(
     name = "node",
     header = "Takes nodes out of service, temporarily or permanently.",

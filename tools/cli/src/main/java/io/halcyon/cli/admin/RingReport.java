@@ -10,11 +10,11 @@ import io.halcyon.proto.v1.TokenMove;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How far tokens are on their way between shards, as the cluster's state tells it.
+/// The progress of token moves between shards, according to the cluster state.
 ///
-/// @param left virtual nodes that are not where they are wanted
-/// @param total those that had to move when the change began; 0 if there is none
-/// @param nowMillis the time to which `eta` counts
+/// @param left the virtual nodes that have not reached their target shard
+/// @param total the virtual nodes that had to move when the change began; 0 if there is no change
+/// @param nowMillis the time from which `eta` is estimated
 record RingReport(ClusterState state, int left, int total, long nowMillis) {
   static RingReport of(ClusterState state, long nowMillis) {
     if (!state.hasRingChange()) {
@@ -28,7 +28,7 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
     return new RingReport(state, left, change.getVnodes(), nowMillis);
   }
 
-  /// Returns whether everything is where it is wanted, and nothing left to be deleted.
+  /// Returns whether all moves, splits and cleanups are complete.
   boolean settled() {
     return !state.hasRingChange() && !state.hasTokenMove() && !state.hasSplit();
   }
@@ -37,7 +37,7 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
     return total == 0 ? 1 : (double) (total - left) / total;
   }
 
-  /// Returns how long it will take if it goes on as before; null if that is not known yet.
+  /// Estimates the remaining time from the rate so far; null if that is not known yet.
   @Nullable Duration eta() {
     int done = total - left;
     if (total == 0 || done <= 0) {
@@ -47,8 +47,8 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
     return Duration.ofMillis(elapsed * left / done);
   }
 
-  /// Returns the shard that gets nothing yet, since it has fewer replicas than others; null if none
-  /// waits for that.
+  /// Returns the shard that receives no tokens yet because it has fewer replicas than others, or
+  /// null.
   @Nullable String waiting() {
     int most =
         state.getShardsList().stream().mapToInt(ShardRecord::getReplicasCount).max().orElse(0);
@@ -61,7 +61,7 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
             .orElse(null);
   }
 
-  /// Returns whether the change under way waits for `rebalance resume`.
+  /// Returns whether the current change waits for `rebalance resume`.
   boolean paused() {
     return state.hasRingChange()
         && !state.getRingChange().getDespitePause()

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Transactions under way, for operators.
+/// Lets operators inspect and abort open transactions.
 @Command(
     name = "txn",
     header = "Lists, shows and aborts open transactions.",

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Reads moments as people type them. Stateless.
+/// Parses points in time from command-line arguments. Stateless.
 final class Moments {
   static final String HELP =
       "'2026-01-31 12:00:00+01', '12:00 UTC', '10 minutes ago' or 1764000000000.3; without a zone, this machine's.";
@@ -34,9 +34,9 @@ final class Moments {
 
   private Moments() {}
 
-  /// Returns a packed timestamp; 0 if nothing was typed.
+  /// Returns a packed timestamp; 0 if the option is absent.
   ///
-  /// @throws ParameterException if it is no moment
+  /// @throws ParameterException if the text is not a valid time
   static long option(@Nullable String typed, CommandSpec command) {
     try {
       return typed == null
@@ -50,12 +50,12 @@ final class Moments {
 
   /// Returns a positive packed timestamp.
   ///
-  /// @throws IllegalArgumentException if it is no moment; the message is for people
+  /// @throws IllegalArgumentException if the text is not a valid time; the message is for the user
   static long read(String typed, Instant now, ZoneId local) {
     String text = typed.strip();
     try {
       if (TIMESTAMP.matcher(text).matches()) {
-        // 0 would mean the latest moment.
+        // 0 would mean the latest timestamp.
         return Math.max(1, Timestamps.read(text).packed());
       }
       long millis = instant(text, now, local).toEpochMilli();

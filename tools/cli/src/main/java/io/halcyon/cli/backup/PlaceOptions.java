@@ -9,8 +9,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Opens the places of backups, with the key that they are encrypted with. To be closed by the
-/// command.
+/// The options for opening backup locations, including the encryption key. The command must close
+/// it.
 final class PlaceOptions implements AutoCloseable {
   private @Nullable Stores stores;
 

@@ -9,10 +9,10 @@ import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Runs an operator's commands in this process. On a small machine that a cluster keeps busy, the
-/// start of a JVM for each would take most of a run's time.
+/// Runs an operator's commands in this process. On a small machine that a cluster keeps busy,
+/// starting a JVM for each would take most of a run's time.
 ///
-/// @param lines returns what understands a command line
+/// @param lines creates the picocli parser for a command line
 public record OwnCommands(BiFunction<Terminal, String[], CommandLine> lines) implements Commands {
   @Override
   public String run(String routers, String... arguments) {

@@ -27,18 +27,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Starts, watches and ends the processes of members. A process is only ever touched if its number
-/// and its time of start are those that were noted when it was started.
+/// Starts, monitors and stops the processes of members. A process is only touched if its PID and
+/// start time match those recorded when it was started.
 final class MemberProcess {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final String CONSOLE_PORT = "router.console.https-port";
   private static final int HTTP_MILLIS_MAX = 1_000;
   private static final int REASON_BYTES_MAX = 500;
 
-  /// All members share this machine's cores with whoever tries them out, and each compiles the same
-  /// code: with the JVM's usual inlining that takes a quarter of two cores for minutes. With less
-  /// of it a cluster writes 1.6 times as much in its first minute (docs/reference/benchmarks.md);
-  /// servers that live for weeks are better off without.
+  /// All members share this machine's cores with the user, and each compiles the same code. With
+  /// the JVM's default inlining, compilation takes much of the CPU for minutes. Less inlining
+  /// speeds up the first minutes (docs/reference/benchmarks.md), but does not suit long-running
+  /// servers.
   private static final List<String> LESS_INLINING =
       List.of("-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1200", "-XX:FreqInlineSize=150");
 
@@ -50,11 +50,11 @@ final class MemberProcess {
     "-Xlog:cds+dynamic=off",
     // Else loading classes costs several full collections.
     "-XX:MetaspaceSize=256m",
-    // With a thread that died for lack of memory a server would go on and not serve.
+    // A server whose thread died of an OutOfMemoryError would keep running without serving.
     "-XX:+ExitOnOutOfMemoryError"
   };
 
-  /// What the launcher has chosen: the archive of parsed classes and huge pages.
+  /// The flags inherited from the launcher: the class data archive and huge pages.
   private static final Pattern INHERITED =
       Pattern.compile("-XX:(SharedArchiveFile=.*|\\+UseTransparentHugePages)");
 
@@ -62,7 +62,7 @@ final class MemberProcess {
 
   /// Starts a member in the background; it outlives this process.
   ///
-  /// @return the member with its process noted
+  /// @return the member with its process recorded
   static Member start(Member member, LocalCluster cluster, Path directory) throws IOException {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addAll(consoleFlags(member, cluster));
@@ -93,7 +93,7 @@ final class MemberProcess {
   private static ProcessBuilder halcyon(List<String> arguments, LocalCluster cluster) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
-      // A session of its own: closing the terminal does not end it.
+      // In its own session, the process survives the closing of the terminal.
       command.add(SETSID.toString());
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -115,7 +115,7 @@ final class MemberProcess {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
-    // What is meant for the commands must not reach the servers.
+    // The configuration for commands must not reach the servers.
     builder.environment().remove("HALCYON_CONFIG");
     // What the compilers have freed stays resident in each of glibc's arenas, eight for each core.
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
@@ -203,9 +203,9 @@ final class MemberProcess {
             .filter(process -> startMillis(process) == member.startedMillis());
   }
 
-  /// Asks a process to end (SIGTERM), and ends it (SIGKILL) if it takes longer than `patience`.
+  /// Terminates a process (SIGTERM), and kills it (SIGKILL) if that takes longer than `patience`.
   ///
-  /// @return whether it ended by itself
+  /// @return whether it exited without being killed
   static boolean stop(ProcessHandle process, Duration patience) throws InterruptedException {
     process.destroy();
     try {
@@ -219,7 +219,7 @@ final class MemberProcess {
     }
   }
 
-  /// Ends a process at once (SIGKILL), and waits until it is gone.
+  /// Kills a process (SIGKILL) and waits until it has exited.
   static void kill(ProcessHandle process) {
     process.destroyForcibly();
     process.onExit().join();
@@ -261,7 +261,7 @@ final class MemberProcess {
     }
   }
 
-  /// Returns the resident memory of a process in bytes, where the system tells.
+  /// Returns the resident memory of a process in bytes, if the operating system reports it.
   static Optional<Long> memory(ProcessHandle process) {
     Path status = Path.of("/proc", Long.toString(process.pid()), "status");
     try {

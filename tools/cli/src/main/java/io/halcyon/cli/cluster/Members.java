@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// The processes of a cluster, for whoever disturbs them. Several threads may each look after a
-/// member of their own.
+/// Controls the processes of a cluster, for fault injection. Several threads may each control a
+/// different member.
 ///
-/// Methods throw an exception that says what is wrong if a member is not there or does not do what
-/// it is told.
+/// Methods throw an exception with an explanation if a member does not exist or does not comply.
 public interface Members {
   /// Returns the names of the nodes.
   List<String> nodes();
@@ -16,10 +15,10 @@ public interface Members {
   /// Returns the names of the routers.
   List<String> routers();
 
-  /// Ends a member at once, as `kill -9` does.
+  /// Kills a member, as `kill -9` does.
   void kill(String name);
 
-  /// Ends a member as `halcyon cluster stop` does.
+  /// Stops a member as `halcyon cluster stop` does.
   void stop(String name) throws InterruptedException;
 
   /// Starts a member that does not run, and waits until it is ready.
@@ -28,7 +27,7 @@ public interface Members {
   /// Freezes a member.
   void pause(String name) throws IOException, InterruptedException;
 
-  /// Lets a frozen member go on, without waiting.
+  /// Resumes a frozen member, without waiting.
   void resume(String name) throws IOException, InterruptedException;
 
   void awaitReady(String name, Duration patience) throws InterruptedException;

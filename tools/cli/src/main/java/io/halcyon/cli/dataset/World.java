@@ -9,7 +9,8 @@ import java.util.Currency;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The ISO tables of the JDK: 3166 countries, 4217 currencies, 639 languages, and the time zones.
+/// The sample dataset built from the JDK's tables: ISO 3166 countries, ISO 4217 currencies, ISO 639
+/// languages, and the time zones.
 final class World {
   /// Fixed, so that the same JDK always gives the same data.
   private static final Instant AS_OF = Instant.parse("2026-01-01T00:00:00Z");

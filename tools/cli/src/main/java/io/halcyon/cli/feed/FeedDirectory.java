@@ -16,13 +16,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// Files with a feed's lines, and the position behind the last of them.
+/// A directory of files with a feed's lines, and the feed position after the last of them.
 ///
-/// A file is written under a name of its own, synced, announced in `position.json` together with
-/// the position behind it, and only then given its name. So whatever moment a process ends at, the
-/// next one finds either a file that was announced, and gives it its name if that is still to be
-/// done, or one that was not, and writes it again: nothing is lost, and nothing is in two files,
-/// even if somebody takes files away as soon as they appear.
+/// A file is written under a temporary name, synced, recorded in `position.json` together with the
+/// position after it, and only then renamed. After a crash, the next process completes the rename
+/// of a recorded file and rewrites an unrecorded one. So no line is lost or appears in two files,
+/// even if a consumer removes files as soon as they appear.
 ///
 /// Owned by one thread; a lock keeps other processes out.
 final class FeedDirectory implements FeedSink {
@@ -44,10 +43,10 @@ final class FeedDirectory implements FeedSink {
     this.lock = lock;
   }
 
-  /// Opens a directory, new or not.
+  /// Opens a new or existing directory.
   ///
-  /// @param follows what the feed is of, as JSON: a directory keeps one feed
-  /// @throws IOException if another process writes there, or another feed was kept there
+  /// @param follows the feed's source, as JSON; a directory holds only one feed
+  /// @throws IOException if another process writes there, or the directory holds another feed
   static FeedDirectory open(Path directory, String follows) throws IOException {
     Files.createDirectories(directory);
     FileChannel lock =
@@ -121,7 +120,7 @@ final class FeedDirectory implements FeedSink {
     }
   }
 
-  /// Closes the file, if there is one, and moves the position behind it.
+  /// Closes the current file, if there is one, and advances the position past it.
   @Override
   public void advance(String behind) throws IOException {
     FileChannel file = open;
@@ -153,7 +152,7 @@ final class FeedDirectory implements FeedSink {
     return "changes-%08d.jsonl".formatted(number);
   }
 
-  /// Leaves what was not announced to the next process.
+  /// Leaves an unrecorded file for the next process to clean up.
   @Override
   public void close() throws IOException {
     FileChannel file = open;

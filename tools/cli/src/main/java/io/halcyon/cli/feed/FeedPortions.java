@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Divides a feed into files, or transactions of Kafka: each ends with a resolved timestamp, so
-/// that no transaction is in two; only the initial scan, which may be of any size, is cut anywhere.
+/// Divides a feed into files or Kafka transactions. Each portion ends with a resolved timestamp, so
+/// that no transaction spans two. Only the initial scan, which may be of any size, is cut anywhere.
 /// Owned by one thread.
 final class FeedPortions {
   private static final long PORTION_BYTES = 64L << 20;
@@ -22,14 +22,14 @@ final class FeedPortions {
   private long begun = SystemClock.INSTANCE.monotonicNanos();
 
   /// @param time how long to write to one portion
-  /// @param committed takes the last batch of each portion
+  /// @param committed receives the last batch of each portion
   FeedPortions(FeedSink sink, Duration time, Consumer<FeedBatch> committed) {
     this.committed = committed;
     this.sink = sink;
     this.portionNanos = time.toNanos();
   }
 
-  /// Writes until the feed ends or has gone far enough.
+  /// Writes until the feed ends or `isOver` accepts a batch.
   void run(Feed feed, Predicate<FeedBatch> isOver) throws IOException {
     Optional<FeedBatch> next = feed.next();
     while (next.isPresent()) {

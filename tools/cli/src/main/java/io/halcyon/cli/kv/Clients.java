@@ -5,9 +5,9 @@ import io.halcyon.rpc.Endpoints;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// Where commands get their client from: each its own, or the shell's.
+/// Supplies commands with a client: a new one for each command, or the shell's.
 public interface Clients {
-  /// A client for the time of one command.
+  /// A client for the duration of one command.
   ///
   /// @param owned whether it is closed with the command
   record Lease(HalcyonClient client, boolean owned) implements AutoCloseable {
@@ -22,7 +22,7 @@ public interface Clients {
   /// @throws IllegalArgumentException if an address is not `host:port`
   Lease lease(Supplier<Endpoints> routers, Duration timeout);
 
-  /// Connects anew for each command.
+  /// Opens a new connection for each command.
   static Clients connecting() {
     return (routers, timeout) ->
         new Lease(HalcyonClient.builder().routers(routers.get()).timeout(timeout).build(), true);

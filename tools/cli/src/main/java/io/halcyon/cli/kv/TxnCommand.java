@@ -60,7 +60,7 @@ final class TxnCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Path named = file;
     if (named == null || named.toString().equals("-")) {
-      // It belongs to whoever opened it.
+      // Standard input is not closed here, because this command did not open it.
       return run(new TextInput(context.terminal().in(), encoding.charset()));
     }
     try (TextInput lines = new TextInput(Files.newInputStream(named), encoding.charset())) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// What became of transactions.
+/// Looks up the outcomes of transactions.
 @Command(
     name = "txn",
     header = "Looks up the outcome of a transaction.",

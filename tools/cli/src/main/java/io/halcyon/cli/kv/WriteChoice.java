@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that condition a write on a lock, and ask for what it replaces.
+/// The options that make a write conditional on a lock, and request the previous value.
 final class WriteChoice {
   @Option(
       names = "--fence",

@@ -6,8 +6,8 @@ import ch.qos.logback.core.joran.spi.JoranException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
-/// Chooses where logs go; a later choice wins. Whoever sets `logback.configurationFile` decides
-/// alone.
+/// Chooses where logs go; a later choice wins. If the user sets `logback.configurationFile`, that
+/// overrides all choices.
 public final class Logs {
   private static final String CONFIGURATION = "logback.configurationFile";
   private static final String CHOSEN = "halcyon.log.chosen";
@@ -17,17 +17,17 @@ public final class Logs {
 
   private Logs() {}
 
-  /// Only warnings, to standard error.
+  /// Logs only warnings, to standard error.
   public static void forCommands() {
     choose("logback-cli.xml");
   }
 
-  /// Everything of note to standard output, as text or as JSON.
+  /// Logs all notable events to standard output, as text or as JSON.
   public static void forServer(boolean json) {
     choose(json ? "logback-json.xml" : "logback-server.xml");
   }
 
-  /// Everything of note to a file.
+  /// Logs all notable events to a file.
   public static void toFile(Path file) {
     System.setProperty("halcyon.log.file", file.toString());
     choose("logback-file.xml");

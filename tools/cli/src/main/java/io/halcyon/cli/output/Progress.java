@@ -3,8 +3,8 @@ package io.halcyon.cli.output;
 import io.halcyon.core.hlc.SystemClock;
 import java.time.Duration;
 
-/// A progress bar on standard error, redrawn at most ten times a second; nothing when nobody
-/// watches.
+/// A progress bar on standard error, redrawn at most ten times a second. It is shown only on an
+/// interactive terminal.
 ///
 /// Not thread-safe.
 public final class Progress implements AutoCloseable {
@@ -17,15 +17,15 @@ public final class Progress implements AutoCloseable {
   private long drawn = start - REDRAW_NANOS;
   private int lineLength;
 
-  /// @param what is counted, for instance `records`
+  /// @param what the unit that is counted, for instance `records`
   public Progress(Terminal terminal, String what) {
     this.terminal = terminal;
     this.what = what;
   }
 
-  /// Tells where things are.
+  /// Reports the current progress.
   ///
-  /// @param fraction done, from 0 to 1; negative if it is not known
+  /// @param fraction the completed fraction, from 0 to 1; negative if it is not known
   public void at(long count, double fraction) {
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (terminal.interactive() && now - drawn >= REDRAW_NANOS) {

@@ -14,30 +14,29 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The life of a server process: it serves until SIGTERM (or Ctrl-C), then closes what it opened
-/// and exits with 0; or until a server stops by itself or does not close in time, then it exits
-/// with 1.
+/// The lifecycle of a server process. On SIGTERM (or Ctrl-C) it closes its resources and exits with
+/// 0. If a server fails or does not close in time, it exits with 1.
 final class ServerProcess {
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
   private static final int FAILED = 1;
 
   private ServerProcess() {}
 
-  /// Has the JVM look names up again soon: of servers that have just appeared, or moved. By default
-  /// it takes 10 s for one that was not found, and 30 s for one that was. Only the first look-up of
-  /// a process reads the settings, so this comes first.
+  /// Shortens the JVM's DNS cache times, so that new or moved servers are found soon. The defaults
+  /// are 10 s for a failed lookup and 30 s for a successful one. Only the first lookup of a process
+  /// reads the settings, so call this before it.
   static void forgetNamesSoon() {
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Security.setProperty("networkaddress.cache.ttl", "5");
   }
 
-  /// Has Netty take no stack traces of buffers, unless the operator says otherwise. Tests do: that
-  /// is where leaks are to be found. Read when the first buffer is made.
+  /// Disables Netty's buffer leak detection, unless the operator has configured it. Tests keep it
+  /// enabled to find leaks. Netty reads the setting when it allocates the first buffer.
   static void traceNoBuffers() {
     System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
   }
 
-  /// Has what ends a thread logged as every other error, where those who watch the log find it.
+  /// Logs uncaught exceptions like other errors, so that log monitoring finds them.
   static void logUncaught() {
     Thread.setDefaultUncaughtExceptionHandler((thread, e) ->
         log.atError()
@@ -85,11 +84,11 @@ final class ServerProcess {
         .toList();
   }
 
-  /// Serves until the end.
+  /// Serves until shutdown.
   ///
-  /// @param ended completes when a server ended by itself, exceptionally if that was a failure
-  /// @param shutdown runs once, at a signal or a failure
-  /// @return the exit code, if nobody sent a signal
+  /// @param ended completes when a server stops by itself, exceptionally if it failed
+  /// @param shutdown runs once, on a signal or a failure
+  /// @return the exit code, if no signal was received
   static int serve(CompletableFuture<Void> ended, BoundedShutdown shutdown) {
     Thread hook =
         Thread.ofPlatform()
@@ -100,7 +99,8 @@ final class ServerProcess {
                 Runtime.getRuntime().halt(FAILED);
               }
               log.atInfo().log("bye");
-              // The exit code of a JVM that ends by a signal is not 0; this end is as asked for.
+              // A JVM that exits on a signal has a non-zero exit code, but this shutdown was
+              // requested.
               Runtime.getRuntime().halt(0);
             });
     Runtime.getRuntime().addShutdownHook(hook);

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jline.reader.impl.history.DefaultHistory;
 
-/// The shell's history, which is written to a file, without what may hold a password. The word is
-/// enough: a statement that is mistyped, or within a `DO` block, gives one away as well.
+/// The shell's history file, which omits lines that may contain a password. The word `password`
+/// alone excludes a line, because a mistyped statement or one in a `DO` block would leak it too.
 public final class DiscreetHistory extends DefaultHistory {
   private static final Pattern SECRET = Pattern.compile("(?i)\\bpassword\\b");
 

@@ -29,7 +29,7 @@ final class Interpreter {
   private int depth;
   private @Nullable TextInput standardInput;
 
-  /// Set when going on would run statements in the wrong database or misread the script.
+  /// Set when continuing would run statements in the wrong database or misread the script.
   private boolean aborted;
 
   private boolean quit;
@@ -121,7 +121,7 @@ final class Interpreter {
     return CopyLines.of(input, true);
   }
 
-  /// One script under way.
+  /// The execution of one script.
   private final class Run {
     private final ScriptReader script;
     private final @Nullable String name;

@@ -7,9 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Tells a person that a statement still runs: for how long, and how many rows have come. Drawn on
-/// standard error by a thread of its own, and removed before anything is printed; nothing when
-/// nobody watches.
+/// Shows the elapsed time and row count of a running statement. A separate thread draws it on
+/// standard error, and it is erased before any output. It is shown only on an interactive terminal.
 final class Running implements AutoCloseable {
   private static final long FIRST_MILLIS = 1_000;
   private static final long REDRAW_MILLIS = 200;
@@ -59,7 +58,7 @@ final class Running implements AutoCloseable {
     }
   }
 
-  /// Something is printed from here on: the line goes, and stays away.
+  /// Erases the line permanently, because output is about to be printed.
   void hide() {
     synchronized (drawing) {
       hidden = true;

@@ -14,21 +14,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a source's pairs, many under way at a time. Each is a put of its own: the client, the
-/// router and the shards gather them, whereas a batch over several shards would be a transaction.
+/// Writes a source's pairs, with many puts in flight. Each pair is a separate put, which the
+/// client, the router and the shards batch. An explicit batch over several shards would be a
+/// transaction.
 ///
-/// They are acknowledged in order, so that everything before a reported line is in the cluster: an
-/// import that broke off goes on from there. Of two pairs with one key the later one stays. Memory
-/// is bounded by the pairs under way. Not thread-safe.
+/// Puts are acknowledged in order, so everything before a reported line is in the cluster, and an
+/// interrupted import can resume from there. Of two pairs with the same key, the later one wins.
+/// Memory is bounded by the pairs in flight. Not thread-safe.
 public final class Importer {
   private static final int UNDER_WAY_MAX = 2048;
   private static final int UNDER_WAY_BYTES_MAX = 8 << 20;
 
-  /// How an import ended.
+  /// The result of an import.
   ///
-  /// @param pairs acknowledged, without the skipped ones
-  /// @param failedLine everything before this line is in the cluster; 0 if all is
-  /// @param problem what went wrong there; null if nothing did
+  /// @param pairs the acknowledged pairs, excluding skipped ones
+  /// @param failedLine everything before this line is in the cluster; 0 if the import is complete
+  /// @param problem the error at that line; null if there was none
   public record Result(long pairs, long bytes, long failedLine, @Nullable String problem) {}
 
   private record Sent(long line, int bytes, CompletableFuture<?> answer) {}
@@ -41,17 +42,17 @@ public final class Importer {
   private long pairs;
   private long bytes;
 
-  /// @param ttl of each pair; zero: for ever
+  /// @param ttl the time to live of each pair; zero for no expiry
   public Importer(AsyncClient client, Duration ttl, Progress progress) {
     this.client = client;
     this.ttl = ttl;
     this.progress = progress;
   }
 
-  /// Imports everything.
+  /// Imports all pairs.
   ///
-  /// @param fromLine records that begin before it are skipped
-  /// @throws InterruptedException if the thread is interrupted; then the import has broken off
+  /// @param fromLine records that begin before this line are skipped
+  /// @throws InterruptedException if the thread is interrupted, which aborts the import
   public Result run(PairSource source, long fromLine) throws IOException, InterruptedException {
     try {
       for (Pair pair = source.next(); pair != null; pair = source.next()) {

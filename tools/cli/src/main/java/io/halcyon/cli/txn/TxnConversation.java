@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Says statements to a cluster and prints the answers, one transaction after the other. Not
-/// thread-safe.
+/// Executes transaction statements against a cluster and prints the results, one transaction after
+/// the other. Not thread-safe.
 public final class TxnConversation implements AutoCloseable {
   private static final Set<String> ALWAYS =
       Set.of("begin", "commit", "rollback", "savepoint", "release", "lock");
@@ -36,7 +36,8 @@ public final class TxnConversation implements AutoCloseable {
   private final Bytes bytes;
   private @Nullable Transaction open;
 
-  /// A transaction has failed, or failed to begin: what was meant for it must not run by itself.
+  /// Set when a transaction has failed or could not begin. Its remaining statements must not run in
+  /// autocommit mode.
   private boolean broken;
 
   /// @param bytes how keys and values are typed and shown
@@ -47,7 +48,7 @@ public final class TxnConversation implements AutoCloseable {
     this.bytes = bytes;
   }
 
-  /// Returns the first words of what is always a statement here.
+  /// Returns the verbs that always begin a transaction statement.
   public static Set<String> verbs() {
     return ALWAYS;
   }
@@ -59,23 +60,23 @@ public final class TxnConversation implements AutoCloseable {
     return Words.split(line, StatementParser::isComplete);
   }
 
-  /// Returns whether a transaction is under way, or has failed and is yet to be ended.
+  /// Returns whether a transaction is open, or has failed and has not been ended yet.
   public boolean isOpen() {
     return open != null || broken;
   }
 
-  /// Returns whether a line with this first word is a statement here: those of transactions always,
-  /// those that can also be said alone while a transaction is under way.
+  /// Returns whether a line with this first word is a transaction statement. Transaction control
+  /// always is; reads and writes are only while a transaction is open.
   public boolean takes(String word) {
     String verb = word.toLowerCase(Locale.ROOT);
     return ALWAYS.contains(verb) || (isOpen() && WHILE_OPEN.contains(verb));
   }
 
-  /// Says one statement, and prints what comes of it. After a failure other than of the one
-  /// statement the transaction is over, without effect.
+  /// Executes one statement and prints its result. A failure that is not limited to the statement
+  /// rolls back the transaction.
   ///
-  /// @param words of the line, at least one
-  /// @return whether it succeeded
+  /// @param words the words of the line, at least one
+  /// @return whether the statement succeeded
   public boolean say(List<String> words) {
     String verb = words.getFirst().toLowerCase(Locale.ROOT);
     boolean ends = verb.equals("commit") || (verb.equals("rollback") && words.size() == 1);
@@ -292,7 +293,7 @@ public final class TxnConversation implements AutoCloseable {
     return typed.stream().map(bytes::read).toList();
   }
 
-  /// Rolls back what is under way.
+  /// Rolls back the open transaction, if there is one.
   @Override
   public void close() {
     Transaction txn = open;

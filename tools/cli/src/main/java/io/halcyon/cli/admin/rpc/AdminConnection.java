@@ -21,7 +21,7 @@ import io.halcyon.rpc.Endpoints;
 import java.time.Duration;
 import java.util.function.Function;
 
-/// Calls the Admin service of the first of several routers that answers.
+/// Calls the Admin service of the first of several routers that responds.
 ///
 /// Every method may throw {@link HalcyonException}. Thread-safe.
 public final class AdminConnection implements AutoCloseable {
@@ -43,8 +43,8 @@ public final class AdminConnection implements AutoCloseable {
 
   /// Returns the same as [#cluster] with the routers, unless they cannot be found.
   ///
-  /// A router before 0.3.0 does not list routers. The nodes are then asked directly, which needs a
-  /// route to them and a cluster without TLS: with TLS they accept only nodes and routers.
+  /// A router before 0.3.0 does not list routers. The nodes are then queried directly, which needs
+  /// a route to them and a cluster without TLS: with TLS they accept only nodes and routers.
   public GetClusterResponse clusterWithRouters() {
     var request = GetClusterRequest.newBuilder().setWithRouters(true).build();
     GetClusterResponse cluster = call(stub -> stub.getCluster(request));
@@ -52,7 +52,7 @@ public final class AdminConnection implements AutoCloseable {
       return cluster;
     }
     RouterList routers = calls.routersFromNodes(cluster.getState());
-    // An empty list lacks even the router that has just answered.
+    // An empty list lacks even the router that has just responded.
     return routers.getRoutersCount() == 0
         ? cluster
         : cluster.toBuilder().setRouters(routers).build();
@@ -71,7 +71,7 @@ public final class AdminConnection implements AutoCloseable {
     call(stub -> stub.undrainNode(request));
   }
 
-  /// Has all replicas of a node moved to others.
+  /// Starts to move all replicas off a node.
   ///
   /// @return how many it has left
   public int decommission(long node) {
@@ -84,13 +84,13 @@ public final class AdminConnection implements AutoCloseable {
     call(stub -> stub.recommissionNode(request));
   }
 
-  /// Stops or allows moves that only balance.
+  /// Pauses or resumes the moves whose only purpose is balance.
   public void rebalance(boolean paused) {
     SetRebalanceRequest request = SetRebalanceRequest.newBuilder().setPaused(paused).build();
     call(stub -> stub.setRebalance(request));
   }
 
-  /// Limits what is copied while tokens move.
+  /// Limits the copy rate of token moves.
   ///
   /// @param bytesPerSecond 0 for no limit
   public void throttle(long bytesPerSecond) {
@@ -106,15 +106,15 @@ public final class AdminConnection implements AutoCloseable {
 
   /// Sets the replication factor.
   ///
-  /// @return a version of the cluster state that has it
+  /// @return a version of the cluster state that includes the change
   public long setReplication(int factor) {
     var request = ChangePlacementRequest.newBuilder().setReplication(factor).build();
     return call(stub -> stub.changePlacement(request)).getStateVersion();
   }
 
-  /// Ends an upgrade.
+  /// Finalizes an upgrade.
   ///
-  /// @return the level of compatibility that the cluster works at from now on
+  /// @return the new cluster version
   public int finalizeUpgrade() {
     return call(stub -> stub.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()))
         .getLevel();

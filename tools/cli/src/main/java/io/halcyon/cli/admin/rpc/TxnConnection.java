@@ -16,8 +16,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Calls the operators' part of the Transactions service of the first of several routers that
-/// answers.
+/// Calls the administrative methods of the Transactions service of the first of several routers
+/// that responds.
 ///
 /// Every method may throw {@link HalcyonException}. Thread-safe.
 public final class TxnConnection implements AutoCloseable {
@@ -30,12 +30,12 @@ public final class TxnConnection implements AutoCloseable {
     this.calls = new RouterCalls(routers, timeout);
   }
 
-  /// @param silent servers that have not answered, so that transactions may be missing
+  /// @param silent the servers that did not respond, whose transactions may be missing
   public record Listing(List<TxnInfo> transactions, List<String> silent) {}
 
-  /// Lists transactions under way at all routers, oldest first.
+  /// Lists the open transactions of all routers, oldest first.
   ///
-  /// @param limit most of them
+  /// @param limit the maximum number to return
   public Listing list(Duration minAge, boolean onlyBlocked, int limit) {
     List<TxnInfo> all = new ArrayList<>();
     Set<String> silent = new LinkedHashSet<>();
@@ -63,9 +63,9 @@ public final class TxnConnection implements AutoCloseable {
     return calls.call(TransactionsGrpc::newBlockingStub, stub -> stub.getTransaction(request));
   }
 
-  /// Ends a transaction that is not decided yet.
+  /// Aborts a transaction that is still undecided.
   ///
-  /// @return how it has ended, perhaps before
+  /// @return its outcome, which may have been decided earlier
   public TxnEnd abort(String transaction) {
     AbortTransactionRequest request =
         AbortTransactionRequest.newBuilder().setTransaction(transaction).build();
