@@ -3,7 +3,7 @@ package io.halcyon.verify.database;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Locks on leases that nobody renews. Every method may throw as those of [Session] do.
+/// Locks on leases that are never renewed. Every method may throw as those of [Session] do.
 public interface Locking {
   /// A lock that was acquired.
   record Grant(String lock, long lease, long token) {}

@@ -10,21 +10,21 @@ import io.halcyon.core.failure.HalcyonException;
 import java.time.Duration;
 import java.util.List;
 
-/// Changes of the schema that go through all rows of the table of pairs, as jobs (docs/adr/0050).
+/// Runs DDL that processes all rows of the pair table as schema change jobs (docs/adr/0050).
 ///
-/// Any order of them is valid, also when the job of a router that was killed ends much later.
+/// The statements are valid in any order, even if the job of a killed router finishes much later.
 final class Reshaping {
-  /// More than a change does in its own transaction. Half of them sort before the workload's keys,
-  /// so that a job comes to those in the middle of its way.
+  /// More rows than DDL processes in its own transaction. Half of them sort before the workload's
+  /// keys, so that a job reaches those keys halfway through.
   private static final int ROWS = 8_000;
 
-  /// Longer than it takes to carry on a job that a fault has interrupted.
+  /// Longer than it takes to resume a job that a fault has interrupted.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /// What a job ends with that others have made begin anew too often.
+  /// The SQLSTATE of a job that concurrent activity has restarted too often.
   private static final String OUTDATED = "55000";
 
-  /// Of each change: what makes room for it, and the job.
+  /// The statements of each change: any cleanup that it needs, then the job.
   private static final List<List<String>> CHANGES =
       List.of(
           List.of(
@@ -64,7 +64,7 @@ final class Reshaping {
     translated(() -> sql.update(schema.in(rows), rowCount()));
   }
 
-  /// Each of two partitions needs enough for a job.
+  /// Each of two partitions needs enough rows for a job.
   private int rowCount() {
     return schema.pinned() ? ROWS * 3 / 2 : ROWS;
   }

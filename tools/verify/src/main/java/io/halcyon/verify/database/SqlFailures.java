@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Says of a failed statement what it means for whoever sent it. Pure.
+/// Maps a failed statement to the failure that it means for the client. Pure.
 final class SqlFailures {
   private SqlFailures() {}
 
-  /// Runs something whose statements may fail.
+  /// Runs code whose statements may fail.
   ///
-  /// @throws HalcyonException if it lost to another, or could not be done now
-  /// @throws WrongAnswerException if it failed for a reason that there cannot be
+  /// @throws HalcyonException on a serialization failure or another transient error
+  /// @throws WrongAnswerException on an error that a correct database cannot return
   static <T> T translated(Supplier<T> work) {
     try {
       return work.get();

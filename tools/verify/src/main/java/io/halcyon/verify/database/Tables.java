@@ -4,23 +4,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What only tables have: a queue, a sequence, and members of teams and bookings, kept in order by
-/// constraints. One thread at a time.
+/// The SQL-only operations of workloads: a queue, a sequence, and team members and bookings that
+/// constraints protect. One thread at a time.
 ///
-/// Every method may throw {@link io.halcyon.core.failure.HalcyonException}, whose failure tells
-/// whether it may have taken effect, and {@link WrongAnswerException}.
+/// Every method may throw {@link io.halcyon.core.failure.HalcyonException}, whose failure indicates
+/// whether the operation may have taken effect, and {@link WrongAnswerException}.
 public interface Tables {
-  /// One row: `badge` is unique, there is an index by `score`, and the team must be there.
+  /// One row: `badge` is unique, `score` is indexed, and the team must exist.
   record Member(long id, long badge, long team, long score) {}
 
-  /// What one transaction read.
+  /// The rows that one transaction read.
   ///
-  /// @param members by reading the table
-  /// @param teams their ids
-  /// @param scored the ids of the members with a score, by its index
+  /// @param members from a scan of the table
+  /// @param teams the ids of the teams
+  /// @param scored the ids of the members with a given score, read through the index
   record Seen(List<Member> members, List<Long> teams, List<Long> scored) {}
 
-  /// A room for the hours from one to before another.
+  /// A booking of a room for the hours `from` (inclusive) to `until` (exclusive).
   record Booking(long room, long from, long until) {
 
     public boolean overlaps(Booking other) {
@@ -28,16 +28,17 @@ public interface Tables {
     }
   }
 
-  /// Makes what the other methods use, unless it is there.
+  /// Creates the objects that the other methods use, unless they exist.
   void create();
 
   /// Puts an element into the queue.
   void offer(long element);
 
-  /// Takes the first elements out of the queue.
+  /// Removes the first elements from the queue.
   ///
-  /// @param skipping leaves out those that somebody else is taking, and else waits for them
-  /// @param taking is told of the elements before they may be gone; again if it is tried again
+  /// @param skipping whether to skip elements that another transaction has locked, rather than wait
+  ///     for them
+  /// @param taking receives the elements before they may be removed, and again on each retry
   void take(int most, boolean skipping, Consumer<List<Long>> taking);
 
   /// Returns the next value of the sequence.
@@ -48,59 +49,59 @@ public interface Tables {
   /// Returns a counter of a few rows whose reads may be stale up to a bound.
   BulkCounter staleCounter(Duration bound);
 
-  /// @return whether it was done, and not refused
+  /// @return whether the team was added, rather than rejected
   boolean addTeam(long team);
 
-  /// @return whether it was done, and not refused because the team has members
+  /// @return whether the team was removed, rather than rejected because it has members
   boolean removeTeam(long team);
 
-  /// Adds a member, or changes the one with this id.
+  /// Adds a member, or updates the one with this id.
   ///
-  /// @return whether it was done, and not refused because the badge is taken or the team missing
+  /// @return whether it succeeded, rather than being rejected because the badge is taken or the
+  ///     team is missing
   boolean put(Member member);
 
   void removeMember(long id);
 
-  /// Reads everything in one transaction, once by the table and once by the index.
+  /// Reads everything in one transaction, once from the table and once through the index.
   ///
-  /// @param shadowed whether by that of the {@link #shadow}
+  /// @param shadowed whether to use the index of the {@link #shadow} table
   Seen read(long score, boolean shadowed);
 
-  /// Has a trigger keep the members' scores in a second table, with an inverted index. To be called
-  /// before there are any; harmless when repeated.
+  /// Creates a trigger that maintains the members' scores in a second table with an inverted index.
+  /// Must be called before any member exists. Idempotent.
   void shadow();
 
-  /// Makes the table of bookings, with its exclusion constraint; harmless when repeated.
+  /// Creates the table of bookings, with its exclusion constraint. Idempotent.
   void openRooms();
 
-  /// Makes a booking, unless another overlaps it.
+  /// Adds a booking, unless another overlaps it.
   ///
-  /// @param choice under which isolation: a number of any size
+  /// @param choice selects the isolation level; a number of any size
   void book(Booking booking, int choice);
 
   /// Removes the bookings of a room, and returns them.
   List<Booking> vacate(long room);
 
-  /// Changes the schema of the members, in a way that no other statement need notice.
+  /// Runs DDL on the members that is transparent to other statements.
   ///
-  /// @param choice which way: a number of any size
+  /// @param choice selects the DDL; a number of any size
   void alter(int choice);
 
-  /// Gives the table of pairs so many other rows that a change of its schema is a job; harmless
-  /// when repeated.
+  /// Adds enough other rows to the pair table that DDL on it runs as a job. Idempotent.
   void fill();
 
-  /// Gives the table of pairs some thousand rows whose keys are a prefix, a tilde and a number;
-  /// harmless when repeated.
+  /// Adds a few thousand rows to the pair table, whose keys are a prefix, a tilde and a number.
+  /// Idempotent.
   void pad(String prefix);
 
-  /// Makes a change that goes through all rows of the table of pairs, and that no other statement
-  /// need notice. May take a minute.
+  /// Runs DDL that processes all rows of the pair table and is transparent to other statements. May
+  /// take a minute.
   ///
-  /// @param choice which change: a number of any size
+  /// @param choice selects the DDL; a number of any size
   void reshape(int choice);
 
-  /// Looks whether the table of pairs has the rows of {@link #fill}, and its indexes what it has.
+  /// Checks that the pair table has the rows of {@link #fill}, and that its indexes match it.
   ///
   /// @throws WrongAnswerException if not
   void inspect();

@@ -2,8 +2,8 @@ package io.halcyon.verify.database;
 
 import io.halcyon.client.SqlException;
 
-/// An answer that no correct database gives: a value that nobody can have written, or the refusal
-/// of a statement that nothing speaks against.
+/// A result that no correct database returns: a value that no client can have written, or an
+/// unjustified error.
 public final class WrongAnswerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN_MAX = 80;

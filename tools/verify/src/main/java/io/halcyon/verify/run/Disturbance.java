@@ -1,18 +1,19 @@
 package io.halcyon.verify.run;
 
-/// Does things to a cluster while workloads run.
+/// Injects faults into a cluster while workloads run.
 public interface Disturbance {
-  /// Nothing happens.
+  /// Injects no faults.
   Disturbance NONE = (_, _) -> {};
 
-  /// Goes on until there is nothing more to do, or the run is over, and leaves nothing disturbed
-  /// behind.
+  /// Injects faults until there are no more or the run is over, and heals all of them before it
+  /// returns.
   ///
-  /// @param stop when clients stop
-  /// @param faults where each fault is noted
+  /// @param stop signals when the clients stop
+  /// @param faults records each fault
   void run(Stop stop, FaultLog faults) throws InterruptedException;
 
-  /// Returns whether the run is over when {@link #run} has returned; else it goes on for its time.
+  /// Returns whether the run ends when {@link #run} returns, rather than continuing for its full
+  /// length.
   default boolean endsRun() {
     return false;
   }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The faults of a run, by its clock. Thread-safe; the lock is this object.
+/// The faults of a run, timed by the run's clock. Thread-safe; the lock is this object.
 public final class FaultLog {
   private final PhysicalClock clock;
   private final Consumer<String> said;
@@ -16,7 +16,7 @@ public final class FaultLog {
   private final Map<Long, Fault> open = new LinkedHashMap<>();
   private long begun;
 
-  /// @param said is told of each begin and end
+  /// @param said receives a message for the start and the end of each fault
   public FaultLog(PhysicalClock clock, Consumer<String> said) {
     this.clock = clock;
     this.said = said;
@@ -27,23 +27,23 @@ public final class FaultLog {
     return clock.monotonicNanos();
   }
 
-  /// Tells whoever watches about something that is no fault.
+  /// Reports an event that is not a fault.
   public void say(String what) {
     said.accept(what);
   }
 
-  /// Notes that a fault is about to begin.
+  /// Records that a fault is about to begin.
   ///
-  /// @return for {@link #healed}
+  /// @return the id to pass to {@link #healed}
   public synchronized long begins(String name) {
     open.put(++begun, new Fault(name, clock.monotonicNanos(), Long.MAX_VALUE));
     said.accept(name);
     return begun;
   }
 
-  /// Notes that a fault's cause is gone.
+  /// Records that a fault has been healed.
   ///
-  /// @return the fault with both its times
+  /// @return the fault with its start and end times
   public synchronized Fault healed(long fault) {
     Fault over = open.remove(fault);
     if (over == null) {
@@ -60,7 +60,7 @@ public final class FaultLog {
     return open.values().stream().map(Fault::name).toList();
   }
 
-  /// Returns all faults, in the order of their ends.
+  /// Returns all faults, ordered by their end times.
   public synchronized List<Fault> faults() {
     List<Fault> all = new ArrayList<>(healed);
     all.addAll(open.values());

@@ -6,14 +6,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/// Numbers about a workload's operations.
+/// The counts and latencies of a workload's operations.
 ///
-/// @param ok how many took effect or read
-/// @param failed how many certainly had no effect, lost transactions among them
+/// @param ok how many succeeded
+/// @param failed how many certainly had no effect, including serialization failures
 /// @param ambiguous how many may have taken effect
-/// @param median of the time that operations took which succeeded; so the next two
+/// @param median the median latency of successful operations, to which `p99` and `slowest` also
+///     refer
 /// @param longestGap the longest time without a success
-/// @param gapFrom when that began, from the begin of the run
+/// @param gapFrom when that gap began, from the start of the run
 public record Figures(
     long ok,
     long failed,
@@ -49,8 +50,8 @@ public record Figures(
     }
   }
 
-  /// Finds the longest time without a success in which something was tried: while no operation is
-  /// under way nothing can succeed.
+  /// Finds the longest time without a success. A gap only begins once an operation is in flight,
+  /// because nothing can succeed before.
   private static Gap longestGap(List<Recorded.Sample> samples) {
     List<Recorded.Sample> begins =
         samples.stream().sorted(Comparator.comparingLong(Recorded.Sample::fromNanos)).toList();
@@ -78,7 +79,7 @@ public record Figures(
     return longest;
   }
 
-  /// When an ambiguous operation was given up is not recorded.
+  /// The time at which an ambiguous operation was abandoned is not recorded.
   private static long knownEnd(Recorded.Sample sample) {
     return sample.ending() == Ending.AMBIGUOUS ? sample.fromNanos() : sample.toNanos();
   }

@@ -2,14 +2,14 @@ package io.halcyon.verify.run;
 
 import java.time.Duration;
 
-/// How workloads are run.
+/// The parameters of a verification run.
 ///
-/// @param seed of the operations of all clients; how they meet is not determined by it
-/// @param length how long clients make operations
-/// @param clients of each workload, one operation under way each
-/// @param rateMax most operations of each workload a second; 0: as many as go
-/// @param operationsMax most operations of each workload that are recorded; it ends there
-/// @param patience how long the first writes and the last reads may take, each
+/// @param seed seeds the operations of all clients; it does not determine their interleaving
+/// @param length how long clients issue operations
+/// @param clients the number of clients of each workload, each with one operation in flight
+/// @param rateMax the limit on each workload's operations per second; 0 for none
+/// @param operationsMax the limit on each workload's recorded operations, at which it stops
+/// @param patience the timeout for the initial writes, and separately for the final reads
 public record RunSpec(
     long seed, Duration length, int clients, int rateMax, int operationsMax, Duration patience) {
   private static final int CLIENTS_MAX = 10_000;

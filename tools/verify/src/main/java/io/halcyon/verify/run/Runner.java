@@ -15,17 +15,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs workloads side by side against a database that something is done to.
+/// Runs workloads concurrently against a database while faults are injected.
 ///
-/// Each workload begins with its opening; then its clients, a virtual thread each, make operations
-/// until the time is over; when every client has ended and every fault is healed, last reads are
-/// made. What is ambiguous is kept as such, and its client goes on as another process.
+/// Each workload first runs its opening steps. Then its clients, one virtual thread each, issue
+/// operations until the time is over. The final reads run when every client has stopped and every
+/// fault is healed. An ambiguous operation is recorded as such, and its client continues as a new
+/// process.
 ///
 /// For one run; driven by one thread.
 public final class Runner {
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /// How long nobody need answer at first: less than for what a disturbed cluster may take.
+  /// The timeout for the first response, which is shorter than those for a cluster under faults.
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
 
   private final RunSpec spec;
@@ -45,10 +46,11 @@ public final class Runner {
     this.faults = new FaultLog(this.clock, this::say);
   }
 
-  /// Runs the workloads, and judges them.
+  /// Runs the workloads and checks their histories.
   ///
-  /// @throws HalcyonException if nobody answers at the begin
-  /// @throws IllegalStateException if the disturbance failed; then it is not known what it left
+  /// @throws HalcyonException if no router responds at the start
+  /// @throws IllegalStateException if fault injection failed, leaving the cluster in an unknown
+  ///     state
   public Verification run(List<WorkloadKind> kinds, Disturbance disturbance, Judge judge)
       throws InterruptedException {
     boolean transactions = servesTransactions();
@@ -70,7 +72,7 @@ public final class Runner {
     return new Verification(spec.seed(), length, reports, faults.faults());
   }
 
-  /// Asks until somebody answers.
+  /// Retries until a router responds.
   private boolean servesTransactions() throws InterruptedException {
     long until = clock.monotonicNanos() + FIRST_ANSWER.toNanos();
     while (true) {
@@ -183,7 +185,7 @@ public final class Runner {
     return loop(track, number, stop);
   }
 
-  /// Returns a client that goes on although the run is over.
+  /// Returns a client that keeps running after the stop signal.
   private ClientLoop closer(Track track) {
     return loop(track, spec.clients() + 1, new StopSignal());
   }

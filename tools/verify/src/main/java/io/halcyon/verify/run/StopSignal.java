@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Tells everybody in a run that it is over. Thread-safe.
+/// Signals to all threads of a run that it is over. Thread-safe.
 final class StopSignal implements Stop {
   private final CountDownLatch latch = new CountDownLatch(1);
 

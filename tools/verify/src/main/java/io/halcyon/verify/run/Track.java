@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One workload on its way through a run. Thread-safe.
+/// The state of one workload during a run. Thread-safe.
 final class Track {
   private static final int NOTES_MAX = 50;
 
-  /// How many operations are recorded for openings and closings, beside those of clients.
+  /// How many opening and closing operations can be recorded, in addition to those of clients.
   static final int SPARE = 50_000;
 
   private final WorkloadKind kind;
@@ -47,14 +47,14 @@ final class Track {
     return counts.getOrDefault(ending, 0L);
   }
 
-  /// Takes one of the operations that clients may make.
+  /// Claims one operation from the clients' budget.
   ///
   /// @return false if none is left
   boolean claimOperation() {
     return claim(operationsLeft);
   }
 
-  /// Takes one of the operations of openings and closings.
+  /// Claims one operation from the budget for opening and closing.
   ///
   /// @return false if none is left
   boolean claimSpare() {
@@ -65,12 +65,12 @@ final class Track {
     return of.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
   }
 
-  /// Notes that a value was read which nobody wrote.
+  /// Records that a client read a value that was never written.
   void damaged(String what) {
     note(damaged, what);
   }
 
-  /// Notes something that leaves the verdict open.
+  /// Records a problem that makes the verdict inconclusive.
   void gap(String what) {
     note(gaps, what);
   }
@@ -83,14 +83,14 @@ final class Track {
     }
   }
 
-  /// Returns whether nothing leaves the verdict open so far.
+  /// Returns whether nothing has made the verdict inconclusive so far.
   boolean runs() {
     synchronized (gaps) {
       return gaps.isEmpty();
     }
   }
 
-  /// Judges what was recorded. Call it when no client is under way.
+  /// Checks the recorded history. Call it when no client is running.
   WorkloadReport judged(Judge judge) {
     List<String> notes =
         operationsLeft.get() > 0

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Renders what came of a run as an HTML page.
+/// Renders the results of a run as an HTML page.
 public final class VerificationPage {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
@@ -33,7 +33,7 @@ public final class VerificationPage {
     return render(_ -> {});
   }
 
-  /// @param more adds sections of whoever disturbed the cluster, before those of the workloads
+  /// @param more adds the fault injector's sections, before those of the workloads
   public String render(Consumer<HtmlReport> more) {
     HtmlReport page = new HtmlReport("Halcyon, verified");
     page.fact("operations", operations());
@@ -140,12 +140,12 @@ public final class VerificationPage {
     };
   }
 
-  /// Returns a time of a workload's figures as people write it; a dash if there were no operations.
+  /// Formats a duration from a workload's statistics; a dash if there were no operations.
   public static String show(Figures figures, Duration time) {
     return figures.operations() == 0 ? "-" : show(time);
   }
 
-  /// Returns a time as people write it.
+  /// Formats a duration for display.
   public static String show(Duration time) {
     double millis = time.toNanos() / 1e6;
     if (millis >= 10_000) {

@@ -3,9 +3,9 @@ package io.halcyon.verify.run;
 import java.time.Duration;
 import java.util.List;
 
-/// Is told how a run goes on, by several threads.
+/// Receives the events and progress of a run, from several threads.
 public interface Watcher {
-  /// Nobody watches.
+  /// Ignores all events.
   Watcher NOBODY =
       new Watcher() {
         @Override
@@ -15,13 +15,13 @@ public interface Watcher {
         public void progress(Duration at, long succeeded, long ambiguous, List<String> faults) {}
       };
 
-  /// Something happened.
+  /// Reports an event.
   ///
-  /// @param at since the run began
+  /// @param at the time since the run began
   void said(Duration at, String what);
 
   /// Called about once a second.
   ///
-  /// @param faults that are not healed
+  /// @param faults the faults that are not healed yet
   void progress(Duration at, long succeeded, long ambiguous, List<String> faults);
 }

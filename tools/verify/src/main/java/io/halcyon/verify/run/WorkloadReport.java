@@ -7,13 +7,13 @@ import io.halcyon.verify.workload.Recorded;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.util.List;
 
-/// What came of one workload.
+/// The results of one workload.
 ///
 /// @param recorded its history
-/// @param findings what the checkers say of it
-/// @param damaged what was read that nobody wrote
-/// @param gaps what leaves the verdict open
-/// @param notes what else there is to know
+/// @param findings the checkers' results
+/// @param damaged the values that were read but never written
+/// @param gaps the problems that make the verdict inconclusive
+/// @param notes other remarks
 public record WorkloadReport(
     WorkloadKind kind,
     Recorded recorded,
@@ -29,7 +29,7 @@ public record WorkloadReport(
     notes = List.copyOf(notes);
   }
 
-  /// Judges a history.
+  /// Checks a history and returns the report.
   static WorkloadReport judged(
       Judge judge,
       WorkloadKind kind,
@@ -48,7 +48,7 @@ public record WorkloadReport(
         notes);
   }
 
-  /// Returns how it ends: a history in which nothing succeeded decides nothing.
+  /// Returns the overall verdict. A history without a successful operation is inconclusive.
   public Decision decision() {
     Decision worst = gaps.isEmpty() && figures.ok() > 0 ? Decision.VALID : Decision.UNKNOWN;
     for (Finding finding : findings) {

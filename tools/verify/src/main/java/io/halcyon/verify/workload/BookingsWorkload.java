@@ -6,10 +6,10 @@ import io.halcyon.verify.database.Tables.Booking;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Rooms are booked, under all isolations, and vacated: no two bookings ever overlap.
+/// Books rooms under all isolation levels and vacates them. No two bookings may ever overlap.
 ///
-/// Whoever vacates a room notes the first hours of those that did, so none goes unseen unless his
-/// answer is lost.
+/// The client that vacates a room records the start hours of overlapping bookings, so a violation
+/// is missed only if that response is lost.
 final class BookingsWorkload implements Workload {
 
   static final String WRONG = "double bookings";

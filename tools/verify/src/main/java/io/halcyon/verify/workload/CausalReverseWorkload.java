@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
-/// Comments are written one after the other, each a key of its own on whatever shard, and the
-/// newest are read together: whoever sees one sees all that had been answered before it began.
+/// Writes comments in sequence, each under its own key on any shard, and reads the newest ones
+/// together. A read that sees a comment must see all comments that were acknowledged before its
+/// write began.
 final class CausalReverseWorkload implements Workload {
   private static final int READ_TOGETHER = 10;
 

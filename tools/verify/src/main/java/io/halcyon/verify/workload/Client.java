@@ -12,10 +12,10 @@ public final class Client {
   private final long stride;
   private long process;
 
-  /// @param random seeded, of this client alone
-  /// @param clock that all clients of a run share
-  /// @param process its number at first
-  /// @param stride how many clients there are: what the number grows by when it changes
+  /// @param random a seeded generator for this client alone
+  /// @param clock the clock that all clients of a run share
+  /// @param process its initial process number
+  /// @param stride the number of clients, by which the process number increases when it changes
   public Client(
       Session session, RandomGenerator random, PhysicalClock clock, long process, long stride) {
     this.session = session;
@@ -33,7 +33,7 @@ public final class Client {
     return random;
   }
 
-  /// Returns whether something that happens in so many of a hundred cases happens now.
+  /// Returns true with a probability of `percent` in a hundred.
   boolean chance(int percent) {
     return random.nextInt(100) < percent;
   }
@@ -51,8 +51,8 @@ public final class Client {
     return clock.monotonicNanos();
   }
 
-  /// Goes on as another process: what was ambiguous may still be under way, and a process does one
-  /// thing at a time.
+  /// Continues under a new process number. An ambiguous operation may still be in flight, and a
+  /// process runs only one operation at a time.
   public void becomeAnotherProcess() {
     process += stride;
   }

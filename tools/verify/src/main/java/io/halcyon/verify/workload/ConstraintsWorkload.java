@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Members of teams come, change and go, and so do teams, while the schema changes: no badge is
-/// worn by two, nobody is in a team that is not there, and the index has what the table has.
+/// Inserts, updates and deletes teams and their members, concurrently with DDL. Badges must be
+/// unique, every member's team must exist, and the index must match the table.
 ///
-/// Whoever reads everything notes the members with which something is wrong.
+/// An audit reads everything and records the members that violate these rules.
 final class ConstraintsWorkload implements Workload {
   static final String WRONG = "wrong members";
 
@@ -26,7 +26,7 @@ final class ConstraintsWorkload implements Workload {
   private final TxnLog log;
   private final boolean shadowed;
 
-  /// @param shadowed whether the index is an inverted one, of a table that a trigger keeps
+  /// @param shadowed whether the index is an inverted one, on a table that a trigger maintains
   ConstraintsWorkload(Setting setting, boolean shadowed) {
     this.shadowed = shadowed;
     log = new TxnLog(setting.operationsMax());
@@ -78,7 +78,7 @@ final class ConstraintsWorkload implements Workload {
         });
   }
 
-  /// Returns the ids of the members with which something is wrong.
+  /// Returns the ids of the members that violate a rule.
   private static Set<Long> wrong(Seen seen, long score) {
     Set<Long> badges = new HashSet<>();
     Set<Long> wrong = new TreeSet<>();

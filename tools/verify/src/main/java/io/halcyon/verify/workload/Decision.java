@@ -1,12 +1,12 @@
 package io.halcyon.verify.workload;
 
-/// How a verification ends; the worse ones last.
+/// The verdict of a verification, from best to worst.
 public enum Decision {
-  /// Nothing was seen that contradicts the promises.
+  /// Nothing was seen that contradicts the guarantees.
   VALID("valid"),
   /// Nothing was found, but not everything could be decided.
   UNKNOWN("unknown"),
-  /// A promise was broken.
+  /// A guarantee was violated.
   ANOMALIES("anomalies");
 
   private final String word;

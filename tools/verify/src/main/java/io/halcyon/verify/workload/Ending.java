@@ -3,16 +3,16 @@ package io.halcyon.verify.workload;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 
-/// How one operation of a client ended.
+/// The outcome of one client operation.
 public enum Ending {
-  /// It took effect, or read.
+  /// The read or write succeeded.
   OK,
   /// It certainly had no effect.
   FAILED,
-  /// It may have taken effect, or may still do so: its process has no place in time any more.
+  /// It may have taken effect, or may still do so. Its process must not issue further operations.
   AMBIGUOUS;
 
-  /// Does something that may write, and that the history need not know of.
+  /// Runs a possible write that is not recorded in the history.
   static Ending of(Runnable write) {
     try {
       write.run();
@@ -22,8 +22,8 @@ public enum Ending {
     }
   }
 
-  /// Returns what the failure of a write says: the contract of the Java client, taken at its word,
-  /// so that a failure that claims too much is found out by the checkers.
+  /// Classifies a write's failure by the Java client's contract. The contract is trusted, so that
+  /// the checkers detect a failure that wrongly claims to have had no effect.
   static Ending ofWrite(Failure failure) {
     return switch (failure) {
       case Failure.NotLeader _,

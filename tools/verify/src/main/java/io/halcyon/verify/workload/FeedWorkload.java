@@ -14,28 +14,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Keys are written and deleted, some of them always two in one transaction, while a change feed is
-/// followed: what each change has replaced is what the feed has told before, two such keys are
-/// always equal, and in the end the feed has told what a scan finds.
+/// Writes and deletes keys while following a change feed. Some keys are always written in pairs, in
+/// one transaction. Each change's previous value must match what the feed delivered before, paired
+/// keys must always be equal, and at the end the feed must agree with a scan.
 ///
-/// Some keys are written only once: a write that slips in below what the feed has resolved stays
-/// visible there, where on a busy key a later one would hide it.
+/// Some keys are written only once. A write that slips in below the feed's resolved timestamp stays
+/// detectable on those, whereas a later write would hide it on a busy key.
 ///
-/// Whoever looks notes the keys with which something is wrong.
+/// The client that reads the feed records the keys that violate these rules.
 final class FeedWorkload implements Workload {
   static final String WRONG = "changes that do not fit";
 
   private static final String PREFIX = "fed/";
   private static final int KEYS = 24;
 
-  /// Keys below it are written together with their neighbour.
+  /// Keys below this number are written together with their neighbour.
   private static final int TWINS = 12;
 
   private final Setting setting;
   private final TxnLog log;
   private final AtomicLong values = new AtomicLong();
 
-  // Held by the client that follows; it guards the other two.
+  // Held by the client that reads the feed; guards the next two fields.
   private final ReentrantLock following = new ReentrantLock();
   private final Map<Long, String> copy = new HashMap<>();
   private @Nullable Follower follower;
@@ -102,7 +102,7 @@ final class FeedWorkload implements Workload {
         WRONG, Elements.of(wrong.stream().mapToLong(Long::longValue).toArray()));
   }
 
-  /// Takes in what the feed tells, and returns the keys that it cannot be true of.
+  /// Applies the feed's new changes, and returns the keys for which they are inconsistent.
   private Set<Long> wrong(Client client) {
     Follower current = follower;
     if (current == null) {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/// Another workload over rows, while one client at a time has their table indexed, checked or
-/// written anew: nothing of that may show in the history, and afterwards the indexes have what the
-/// table has.
+/// Runs another workload over rows while one client at a time indexes, validates or rewrites their
+/// table. The jobs must not be visible in the history, and afterwards the indexes must match the
+/// table.
 final class JobsWorkload implements Workload {
-  /// So many steps go on to a change, of those that succeed while none is under way.
+  /// The percentage of successful steps that start a job, if none is running.
   private static final int CHANGES_PERCENT = 30;
 
   private final Workload beside;

@@ -26,17 +26,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Judges what a workload recorded. A function of the record alone, so that a history file can be
-/// judged again.
+/// Checks a workload's history. The result depends on the history alone, so a history file can be
+/// checked again.
 public final class Judge {
   private final long memoryBytesMax;
 
-  /// @param memoryBytesMax how much one search may take
+  /// @param memoryBytesMax the memory limit of one search
   public Judge(long memoryBytesMax) {
     this.memoryBytesMax = memoryBytesMax;
   }
 
-  /// @throws IllegalArgumentException if the record is not of this workload
+  /// @throws IllegalArgumentException if the history is not of this workload
   public List<Finding> judge(WorkloadKind kind, Recorded recorded) {
     return switch (recorded) {
       case Recorded.Calls calls -> {
@@ -115,7 +115,7 @@ public final class Judge {
     return new Finding.Promise(history, merged(WorkloadKind.MONOTONIC, verdicts));
   }
 
-  /// Each set has a history of its own, which is what its check then need look at.
+  /// Splits the history by set, so that each check scans only its own transactions.
   private static Finding sets(TransactionHistory history) {
     Map<String, List<Transaction>> bySet = new LinkedHashMap<>();
     for (Transaction transaction : history.transactions()) {

@@ -3,7 +3,7 @@ package io.halcyon.verify.workload;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A workload that needs tables: they are made before it begins.
+/// Wraps a workload that needs tables, and creates them before it begins.
 record OverSql(Workload workload) implements Workload {
   @Override
   public List<Step> opening() {

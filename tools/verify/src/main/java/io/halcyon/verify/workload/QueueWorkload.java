@@ -52,7 +52,8 @@ final class QueueWorkload implements Workload {
                     most,
                     skipping,
                     taking -> {
-                      // What an earlier attempt was about to take is somebody else's now.
+                      // The elements that an earlier attempt was about to take are available to
+                      // other clients again.
                       actions.clear();
                       taking.forEach(element -> actions.add(new Action.Append(TAKEN, element)));
                     }));
@@ -60,7 +61,8 @@ final class QueueWorkload implements Workload {
 
   @Override
   public List<Step> closing() {
-    // As if nobody had taken anything. Locks of the dead are waited for: what they hold is left.
+    // Enough steps to drain every element ever enqueued. They wait for the locks of dead
+    // transactions, whose elements are still queued.
     return LongStream.rangeClosed(0, elements.get() / DRAINED_TOGETHER)
         .<Step>mapToObj(_ -> client -> take(client, DRAINED_TOGETHER, false))
         .toList();

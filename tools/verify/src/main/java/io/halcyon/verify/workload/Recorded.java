@@ -6,15 +6,15 @@ import io.halcyon.checker.transactions.Fate;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.stream.Stream;
 
-/// What a run of a workload left behind.
+/// The history that a run of a workload recorded.
 public sealed interface Recorded {
   /// Calls on single keys.
   record Calls(History history) implements Recorded {}
 
-  /// Transactions, single operations among them.
+  /// Transactions, including single operations.
   record Transactions(TransactionHistory history) implements Recorded {}
 
-  /// When an operation was under way, and how it ended.
+  /// The start time, end time and outcome of an operation.
   ///
   /// @param toNanos Long.MAX_VALUE if it is ambiguous
   record Sample(long fromNanos, long toNanos, Ending ending) {}

@@ -3,7 +3,7 @@ package io.halcyon.verify.workload;
 import io.halcyon.checker.transactions.Action;
 import java.util.List;
 
-/// A sequence that everybody takes values from: none is given twice, and they grow.
+/// All clients take values from one sequence. The values must be unique and increasing.
 final class SequenceWorkload implements Workload {
   static final String GIVEN = "sequence";
 

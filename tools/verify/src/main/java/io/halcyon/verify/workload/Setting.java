@@ -1,11 +1,11 @@
 package io.halcyon.verify.workload;
 
-/// What a run of a workload is made with.
+/// The parameters with which a workload is created.
 ///
 /// @param operationsMax how many operations it records at most; more are refused by an
-///   IllegalStateException
-/// @param transactions whether the database serves transactions; else workloads that can do with
-///   single operations make only those
+///     IllegalStateException
+/// @param transactions whether the database serves transactions; if not, workloads that can do
+///     without them issue only single operations
 public record Setting(int operationsMax, boolean transactions) {
   /// @throws IllegalArgumentException if not at least one operation may be recorded
   public Setting {

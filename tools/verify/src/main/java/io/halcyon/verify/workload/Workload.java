@@ -2,27 +2,27 @@ package io.halcyon.verify.workload;
 
 import java.util.List;
 
-/// One run of a workload: hands out operations, and records them. Thread-safe; each client has one
-/// operation under way at a time.
+/// One run of a workload, which generates operations and records them. Thread-safe; each client has
+/// one operation in flight at a time.
 ///
-/// Operations may throw {@link io.halcyon.verify.database.WrongAnswerException}, after they were
-/// recorded as failed. Those of the same client are the same for the same seed, as far as they do
-/// not follow from what was read.
+/// Operations may throw {@link io.halcyon.verify.database.WrongAnswerException} after they were
+/// recorded as failed. For the same seed a client issues the same operations, except where they
+/// depend on what it read.
 public interface Workload {
-  /// Something a client does; what comes of it is recorded.
+  /// An action of a client, whose outcome is recorded.
   interface Step {
     Ending run(Client client);
   }
 
-  /// Returns what must succeed, in order, before clients begin; each may be tried again.
+  /// Returns the steps that must succeed, in order, before clients begin. Each may be retried.
   List<Step> opening();
 
-  /// Makes the client's next operation.
+  /// Runs the client's next operation.
   Ending step(Client client);
 
-  /// Returns the last reads, when nothing else is under way; each may be tried again.
+  /// Returns the final reads, which run when nothing else is in flight. Each may be retried.
   List<Step> closing();
 
-  /// Returns what was recorded. Call it when no operation is under way.
+  /// Returns the recorded history. Call it when no operation is in flight.
   Recorded recorded();
 }
