@@ -20,7 +20,7 @@ public final class BinaryCopy {
 
   private final List<OutputColumn> columns;
   private final Encoding encoding;
-  // The header goes with the first row, where clients expect it.
+  // The header is sent with the first row, where clients expect it.
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   public BinaryCopy(List<OutputColumn> columns, Encoding encoding) {
@@ -52,7 +52,7 @@ public final class BinaryCopy {
     return rows;
   }
 
-  /// Returns what follows the last row.
+  /// Returns the trailer that follows the last row.
   public byte[] end() {
     number(-1, Short.BYTES);
     return out.toByteArray();

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Takes what {@link BinaryCopy} writes apart into rows, however the bytes come in pieces. Memory
-/// is taken for bytes that have come, never for a length that is claimed. Owned by one thread.
+/// Parses the format of {@link BinaryCopy} into rows, regardless of how the input is split into
+/// chunks. It allocates memory only for bytes that have arrived, never for a declared length. Owned
+/// by one thread.
 public final class BinaryCopyReader {
   private final Supplier<byte @Nullable []> pieces;
   private final int columns;
@@ -21,8 +22,8 @@ public final class BinaryCopyReader {
 
   /// Reads the header.
   ///
-  /// @param pieces null at the end
-  /// @throws SqlError 22P04 if there is none
+  /// @param pieces supplies the input chunks, and null at the end
+  /// @throws SqlError 22P04 if the header is missing or invalid
   public BinaryCopyReader(Supplier<byte @Nullable []> pieces, int columns) {
     this.pieces = pieces;
     this.columns = columns;
@@ -35,9 +36,9 @@ public final class BinaryCopyReader {
     var _ = take(int32());
   }
 
-  /// Returns the fields of the next row, null for NULL; null after the last row.
+  /// Returns the fields of the next row, with null for NULL. Returns null after the last row.
   ///
-  /// @throws SqlError 22P04 if the bytes are no row, 54000 if it is too large
+  /// @throws SqlError 22P04 if the row is malformed, 54000 if it is too large
   public @Nullable List<byte @Nullable []> row() {
     rowBytes = 0;
     int count = hasMore() ? ByteBuffer.wrap(take(Short.BYTES)).getShort() : -1;

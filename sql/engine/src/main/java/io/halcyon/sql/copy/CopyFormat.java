@@ -10,12 +10,13 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How rows are written by `COPY`.
+/// The format options of a `COPY`.
 ///
-/// @param binary whether rows are as {@link BinaryCopy} has them; then nothing else counts
-/// @param nullText what stands for NULL
-/// @param quote of CSV
-/// @param escape of CSV: what precedes a quote inside of quotes
+/// @param binary whether rows use the format of {@link BinaryCopy}; the text and CSV options do not
+///     apply then
+/// @param nullText the text that represents NULL
+/// @param quote the CSV quote character
+/// @param escape the CSV character that precedes a quote inside a quoted field
 public record CopyFormat(
     boolean binary,
     boolean csv,
@@ -29,15 +30,15 @@ public record CopyFormat(
   /// Whether the first line has the names of the columns.
   public enum Header {
     NONE,
-    /// It is written, or skipped.
+    /// The header line is written on output and skipped on input.
     PRESENT,
-    /// It must name the columns that are read.
+    /// The header line must match the names of the columns that are read.
     MATCH
   }
 
-  /// @param in whether rows are read, rather than written
-  /// @param ofClient the encoding unless an option names one
-  /// @throws SqlError if the options do not go together
+  /// @param in true for `COPY FROM`, false for `COPY TO`
+  /// @param ofClient the client encoding, which applies unless an option names another
+  /// @throws SqlError if the options conflict
   public static CopyFormat of(List<Option> options, boolean in, Encoding ofClient) {
     boolean csv = false;
     boolean binary = false;
@@ -72,7 +73,7 @@ public record CopyFormat(
       }
       switch (option.name()) {
         case "format", "force_quote", "force_not_null", "force_null" -> {
-          // The first has been looked at; the others need the columns, see Forced.
+          // The format was handled above. The other options need the columns; see {@link Forced}.
         }
         case "delimiter" -> delimiter = single(option);
         case "null" -> nullText = text(option);
@@ -80,7 +81,7 @@ public record CopyFormat(
         case "quote" -> quote = single(option);
         case "escape" -> escape = single(option);
         case "freeze" -> {
-          // A wish for speed that changes nothing that can be seen.
+          // FREEZE is only a performance hint, so it is ignored.
         }
         case "encoding" ->
             encoding =
@@ -116,7 +117,7 @@ public record CopyFormat(
     }
   }
 
-  /// Returns this, unless what is written so would be read as something else.
+  /// Returns this format. Throws if data written in it would be read back differently.
   private CopyFormat unambiguous() {
     if (delimiter == '\n' || delimiter == '\r' || (csv && delimiter == quote)) {
       throw new SqlError(

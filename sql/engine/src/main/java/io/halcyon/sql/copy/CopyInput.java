@@ -10,9 +10,9 @@ import java.nio.charset.CoderResult;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Turns the bytes of a text or CSV `COPY FROM`, in whatever pieces, into UTF-8 without a
-/// byte-order mark. Everything before a bad sequence is passed on before that is reported, so the
-/// reader knows its line. Owned by one thread.
+/// Transcodes the input chunks of a text or CSV `COPY FROM` to UTF-8 without a byte-order mark. All
+/// data before an invalid sequence is passed on before the error is thrown, so the reader can
+/// report the line. Owned by one thread.
 final class CopyInput {
   private static final byte[] UTF8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
   private static final byte[] UTF16_LITTLE_MARK = {(byte) 0xFF, (byte) 0xFE};
@@ -22,7 +22,8 @@ final class CopyInput {
   private final CharsetDecoder decoder;
   private final Consumer<byte[]> utf8;
 
-  /// The first bytes until they are enough for a mark; later an incomplete character.
+  /// The first bytes, until there are enough to detect a byte-order mark. Later, an incomplete
+  /// character.
   private byte[] pending = new byte[0];
 
   private boolean begun;
@@ -39,7 +40,7 @@ final class CopyInput {
   }
 
   /// @param last whether no more bytes follow
-  /// @throws SqlError 22021 or 22P05 if they are no text of the encoding
+  /// @throws SqlError 22021 or 22P05 if the bytes are invalid in the encoding
   void add(byte[] piece, boolean last) {
     byte[] bytes = afterPending(piece);
     if (!begun) {

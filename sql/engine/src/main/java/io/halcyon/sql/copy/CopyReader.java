@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Takes bytes apart into rows of texts, however the bytes come in pieces. A row that is not
-/// complete is kept, up to a bound. Owned by one thread.
+/// Parses text or CSV input into rows of text fields, regardless of how the input is split into
+/// chunks. An incomplete row is buffered, up to a limit. Owned by one thread.
 public final class CopyReader {
-  /// A row is copied several times on its way into fields.
+  /// A row is copied several times while it is split into fields.
   private static final long ROW_BYTES_MAX = Math.min(64 << 20, ValueLimit.BYTES_MAX / 4);
 
-  /// Takes what is read. A field is null for NULL.
+  /// Receives the parsed rows. A field is null for NULL.
   public interface Rows {
-    /// Takes the first line, if it is to match the columns.
+    /// Receives the header line, if it has to match the columns.
     default void header(List<@Nullable String> names) {}
 
-    /// @param line on which the row begins, counted from 1
+    /// @param line the line on which the row begins, counted from 1
     void row(List<@Nullable String> fields, long line);
   }
 
@@ -34,15 +34,15 @@ public final class CopyReader {
   private int length;
   private int scanned;
   private boolean quoted;
-  // What lines end with, as the first one has told; 0 before.
+  // The line terminator, as detected on the first line; 0 before that.
   private byte lineEnd;
   private boolean ended;
   private long ignoredFrom;
-  // Where the row that is being read begins.
+  // The line on which the current row begins.
   private long line = 1;
   private boolean inRows;
 
-  /// @param located adds its line to an error about the data
+  /// @param located adds the line number to an error about the data
   public CopyReader(
       CopyFormat format, Forced forced, Rows rows, BiFunction<SqlError, Long, SqlError> located) {
     this.forced = forced;
@@ -57,7 +57,7 @@ public final class CopyReader {
     return input.skippedMark();
   }
 
-  /// Returns the first line with data behind the end-of-data marker; 0 if there is none.
+  /// Returns the first line with data after the end-of-data marker; 0 if there is none.
   public long ignoredFrom() {
     return ignoredFrom;
   }
@@ -71,7 +71,7 @@ public final class CopyReader {
     }
   }
 
-  /// Takes more bytes.
+  /// Parses the next chunk of input.
   public void add(byte[] bytes) {
     locating(() -> input.add(bytes, false));
   }
@@ -95,7 +95,7 @@ public final class CopyReader {
     requireRowFits(length);
   }
 
-  /// There are no more bytes.
+  /// Signals the end of the input.
   public void finish() {
     locating(() -> {
       input.add(new byte[0], true);
@@ -108,7 +108,7 @@ public final class CopyReader {
       throw malformed("unterminated CSV quoted field");
     }
     if (length > 0) {
-      // A backslash with nothing behind it means nothing.
+      // A trailing backslash is ignored.
       row(0, isEscaped(0, length) ? length - 1 : length);
       length = 0;
     }
@@ -119,11 +119,11 @@ public final class CopyReader {
     while (scanned < length) {
       byte b = buffer[scanned];
       if (format.csv() && b == format.quote()) {
-        // A quote that is escaped by itself opens and closes at once, which comes to the same.
+        // A doubled quote closes and reopens the field, which leaves the state unchanged.
         quoted = !quoted;
       } else if (format.csv() ? quoted && b == format.escape() : b == '\\') {
         if (scanned + 1 == length) {
-          // What follows decides.
+          // Wait for the next byte, which decides the meaning.
           break;
         }
         scanned++;
@@ -140,7 +140,7 @@ public final class CopyReader {
     scanned -= start;
   }
 
-  /// Returns whether the byte that is looked at ends a line.
+  /// Returns whether the current byte ends a line.
   private boolean endsLine(byte b) {
     if (lineEnd == 0 && (b == '\n' || (b == '\r' && buffer[scanned + 1] != '\n'))) {
       lineEnd = b;
@@ -195,7 +195,7 @@ public final class CopyReader {
     inRows = false;
   }
 
-  /// Returns whether a place in a line follows a backslash that is not itself escaped.
+  /// Returns whether a position in a line follows a backslash that is not itself escaped.
   private boolean isEscaped(int lineStart, int at) {
     int first = at;
     while (first > lineStart && buffer[first - 1] == '\\') {

@@ -56,7 +56,7 @@ public final class CopyWriter {
   }
 
   private void field(String value, boolean quoted, StringBuilder text) {
-    // At the start of the data it would be read as a byte-order mark.
+    // Unescaped at the start of the data, this character would be read as a byte-order mark.
     boolean marked = !begun && text.isEmpty() && value.startsWith("\uFEFF");
     if (format.csv()) {
       csv(value, quoted || marked, text);

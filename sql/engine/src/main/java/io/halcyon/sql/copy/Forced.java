@@ -13,16 +13,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The columns, by their places, that `COPY` in CSV treats apart.
+/// The column positions that the `FORCE_QUOTE`, `FORCE_NOT_NULL` and `FORCE_NULL` options of a CSV
+/// `COPY` select.
 ///
-/// @param quote are written in quotes, whatever their values
-/// @param notNull are never read as NULL
-/// @param nullable are read as NULL also if its text is in quotes
+/// @param quote the columns whose non-NULL values are always quoted
+/// @param notNull the columns that are never read as NULL
+/// @param nullable the columns that are read as NULL even if the NULL text is quoted
 public record Forced(Set<Integer> quote, Set<Integer> notNull, Set<Integer> nullable) {
-  /// Returns what options say.
+  /// Parses the options.
   ///
-  /// @param in whether rows are read, rather than written
-  /// @throws SqlError if they do not go with the format, the direction or the columns
+  /// @param in true for `COPY FROM`, false for `COPY TO`
+  /// @throws SqlError if an option conflicts with the format, the direction or the columns
   public static Forced of(
       List<Option> options, CopyFormat format, boolean in, List<OutputColumn> columns) {
     Map<String, Set<Integer>> places = new HashMap<>();

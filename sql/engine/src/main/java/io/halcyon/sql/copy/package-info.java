@@ -1,4 +1,4 @@
-/// The formats of `COPY`: rows as text and as CSV, both ways. Start with {@link
+/// Reads and writes the text, CSV and binary formats of `COPY`. Start with {@link
 /// io.halcyon.sql.copy.CopyFormat}.
 @NullMarked
 package io.halcyon.sql.copy;

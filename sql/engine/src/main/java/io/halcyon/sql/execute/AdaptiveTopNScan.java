@@ -9,14 +9,17 @@ import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Looks for the first matching rows along an ordered index, and gives up once that has cost as
-/// much as ranking all of them would. So it never spends more than twice the better plan (ski
-/// rental; Karlin et al. 1988; docs/internals/sql-execution.md#ordered-scans). Owned by one thread.
+/// Scans an ordered index for the first matching rows, and falls back to a top-N over all rows once
+/// the scan has cost as much as that plan would. It therefore never costs more than twice the
+/// better plan (ski rental; Karlin et al. 1988; docs/internals/sql-execution.md#ordered-scans).
+/// Owned by one thread.
 final class AdaptiveTopNScan {
-  /// So much is spent in any case: statistics may be of a time when the table was small.
+  /// The scan may always spend this much, because the statistics may date from when the table was
+  /// small.
   private static final double COST_MIN = 5_000;
 
-  /// Rows are held back while it may give up; beyond so many bytes of them it does not.
+  /// Rows are buffered while a fallback is still possible. Beyond this many bytes, the scan no
+  /// longer falls back.
   private static final long KEPT_BYTES_MAX = 1 << 20;
 
   private boolean stays;
@@ -24,9 +27,10 @@ final class AdaptiveTopNScan {
 
   private AdaptiveTopNScan() {}
 
-  /// Returns the first rows in order; more may follow. Nothing is read until they are asked for.
+  /// Returns the first rows in order; more may follow. Nothing is read until the first batch is
+  /// requested.
   ///
-  /// @param inOrder opens the rows, as {@link io.halcyon.sql.access.Tables#openWhile}
+  /// @param inOrder opens the ordered scan, as {@link io.halcyon.sql.access.Tables#openWhile} does
   static BatchSource open(
       int count,
       double fallbackCost,

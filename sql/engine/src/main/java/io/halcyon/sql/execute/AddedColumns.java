@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows to which the values of expressions are added as columns, before they are sorted and after.
-/// Used while a query is opened.
+/// Builds a pipeline that appends the values of expressions to rows as extra columns, before or
+/// after a sort. Used while a query is opened.
 final class AddedColumns {
   private final EvaluationContext context;
   private final int width;
@@ -32,7 +32,7 @@ final class AddedColumns {
 
   private record Placed(BoundExpression value, int filter) {}
 
-  /// @param width how many of the first columns expressions look at
+  /// @param width the number of leading columns that the expressions can reference
   AddedColumns(BatchSource rows, List<OutputColumn> columns, int width, EvaluationContext context) {
     this.rows = rows;
     this.columns = new ArrayList<>(columns);
@@ -52,14 +52,15 @@ final class AddedColumns {
     return HashJoin.types(columns);
   }
 
-  /// Returns whether an expression's values are there without being computed.
+  /// Returns whether an expression is a plain input column, which needs no evaluation.
   static boolean isColumn(BoundExpression value) {
     return value instanceof BoundExpression.Column column && column.levelsUp() == 0;
   }
 
-  /// Returns the column that has an expression's values: its own, a key's, or a new one.
+  /// Returns the column that holds an expression's values: an input column, an existing key column
+  /// or a new column.
   ///
-  /// @param filter the column that says for which rows it is evaluated, or {@link Batch#NO_COLUMN}
+  /// @param filter the boolean column that selects the rows to evaluate, or {@link Batch#NO_COLUMN}
   int place(BoundExpression value, int filter) {
     if (isColumn(value)) {
       return ((BoundExpression.Column) value).index();
@@ -83,12 +84,12 @@ final class AddedColumns {
     return columns.size() - 1;
   }
 
-  /// The same for a condition; {@link Batch#NO_COLUMN} if there is none.
+  /// The same for a predicate. Returns {@link Batch#NO_COLUMN} if the predicate is null.
   int filter(@Nullable BoundExpression condition) {
     return condition == null ? Batch.NO_COLUMN : place(condition, Batch.NO_COLUMN);
   }
 
-  /// Returns an expression as a key that is a column.
+  /// Adds an expression as a column, and returns a sort key on that column.
   SortKey column(BoundExpression value, int filter) {
     int column = place(value, filter);
     return new SortKey(
@@ -97,19 +98,20 @@ final class AddedColumns {
         false);
   }
 
-  /// Returns a key as a column, which is then that of equal expressions, too.
+  /// Adds a sort key as a column. Equal expressions reuse that column afterwards.
   SortKey place(SortKey key, int filter) {
     SortKey placed = column(key.expression(), filter);
     keys.put(new Placed(key.expression(), filter), RowOrder.column(placed));
     return new SortKey(placed.expression(), key.descending(), key.nullsFirst());
   }
 
-  /// Returns what rows are grouped by as keys that are columns.
+  /// Adds grouping expressions as columns, and returns sort keys on them.
   List<SortKey> grouping(List<BoundExpression> values) {
     return Lists.map(values, value -> place(new SortKey(value, false, false), Batch.NO_COLUMN));
   }
 
-  /// Sorts the rows by their groups and within these; they come {@link Batch#ROWS} at a time.
+  /// Sorts the rows by group and then by `order`. Output batches have at most {@link Batch#ROWS}
+  /// rows.
   void sort(List<SortKey> groups, List<SortKey> order, OperatorMemory memory) {
     List<SortKey> all = Stream.concat(groups.stream(), order.stream()).toList();
     if (!all.isEmpty()) {

@@ -16,18 +16,19 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of the right of a join in the order of what a {@link Band} bounds from above, so that the
-/// candidates for a row of the left are next to each other and found by bisection (after DeWitt,
-/// Naughton and Schneider, "An Evaluation of Non-Equijoin Algorithms", VLDB 1991). They begin where
-/// the greatest so far of what is bounded from below is great enough: exact if both bounds are of
-/// one thing, or the right has intervals that do not overlap. Owned by one thread.
+/// Finds the candidates of a band join by binary search. The right rows are sorted by the
+/// expression that the {@link Band} bounds from above, so the candidates for a left row are
+/// adjacent (after DeWitt, Naughton and Schneider, "An Evaluation of Non-Equijoin Algorithms", VLDB
+/// 1991). The candidates begin where the running maximum of the expression with the lower bound
+/// satisfies that bound. This is exact if both bounds apply to one expression, or if the right rows
+/// are disjoint intervals. Owned by one thread.
 final class BandSearch implements Partners.Search {
   private final EvaluationContext context;
   private final int[] rows;
   private final @Nullable Edge lower;
   private final @Nullable Edge upper;
 
-  /// @param ascending of the right, one for each place in the order
+  /// @param ascending the right input's values, one for each position in the sort order
   private record Edge(Band.Bound bound, Vector ascending) {}
 
   BandSearch(Band band, Batch right, EvaluationContext context) {
@@ -71,8 +72,8 @@ final class BandSearch implements Partners.Search {
             rows, starts == null ? 0 : starts[row], ends == null ? rows.length : ends[row]);
   }
 
-  /// Returns for each row of the left how many places from the first on meet its bound, or do not.
-  /// All rows are searched for at a time, by the comparison itself.
+  /// Returns for each left row the number of leading positions whose comparison result equals
+  /// `meet`. The binary search is vectorized over all left rows and uses the join's own comparison.
   private int[] leading(Edge edge, boolean meet, Batch left) {
     Band.Bound bound = edge.bound();
     Vector own = Partners.values(bound.left(), left, context);

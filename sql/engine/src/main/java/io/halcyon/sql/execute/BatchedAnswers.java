@@ -9,25 +9,26 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a {@link BatchedSubquery} until a batch fails for a value or has no room in memory. From
-/// then on the subquery runs for each row, since the failing value may not be needed. Serves one
-/// statement.
+/// Runs a {@link BatchedSubquery} until a batch fails on a value or does not fit in memory. From
+/// then on the subquery runs once for each row, because the failing value may not be needed. Serves
+/// one statement.
 
 final class BatchedAnswers {
-  /// What a row of an answer takes besides its values.
+  /// The memory overhead of a result row, excluding its values.
   static final int ENTRY_BYTES = 96;
 
   private final OperatorMemory memory;
   private @Nullable Method method;
 
-  /// One way to answer a batch.
+  /// One strategy for evaluating the subquery for a batch of outer rows.
   interface Method {
-    /// Returns whether a batch is large enough.
+    /// Returns whether a batch is large enough for this strategy.
     default boolean suits(Batch outer) {
       return true;
     }
 
-    /// Returns what gives the rows for each outer row; null if they have no room.
+    /// Returns a function from an outer row's position to its result rows; null if the results do
+    /// not fit in memory.
     @Nullable IntFunction<List<@Nullable Object[]>> rows(Batch outer, EvaluationContext context);
   }
 
@@ -40,7 +41,8 @@ final class BatchedAnswers {
         };
   }
 
-  /// Returns what gives the rows for each outer row; null if the subquery is to run for each.
+  /// Returns a function from an outer row's position to its result rows; null if the subquery has
+  /// to run for each row.
   @Nullable IntFunction<List<@Nullable Object[]>> rows(Batch outer, EvaluationContext context) {
     if (method == null || !method.suits(outer)) {
       return null;

@@ -12,30 +12,30 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Joins sides that cannot be parted, because there are no keys or most are equal: as much of the
-/// right as has room is held at a time, and all of the left, which is on disk, goes by. Owned by
-/// one thread.
+/// A block nested loop join, for inputs that cannot be hash-partitioned because there are no keys
+/// or most keys are equal. It loads the right input in chunks that fit in memory, and scans the
+/// spilled left input once for each chunk. Owned by one thread.
 final class ChunkedJoin implements BatchSource {
   private final JoinSpec spec;
   private final BatchSource rights;
   private final EvaluationContext context;
   private final OperatorMemory memory;
   private final SpillFile lefts;
-  // Rows of the left that have had a partner in any chunk, by their number.
+  // The left rows that have matched in any chunk, by row number.
   private final BitSet found = new BitSet();
   private List<Batch> chunk;
   private @Nullable JoinTable table;
   private @Nullable BatchSource passing;
   private @Nullable Batch rows;
-  // Rows of the left before the batch under way.
+  // The number of left rows before the current batch.
   private int before;
-  // Whether the right has ended.
+  // Whether the right input is exhausted.
   private boolean over;
 
-  /// Reads the left to its end.
+  /// Spills the whole left input.
   ///
-  /// @param first what of the right is in memory
-  /// @param rights the others
+  /// @param first the right rows that are already in memory
+  /// @param rights the remaining right rows
   ChunkedJoin(
       JoinSpec spec,
       BatchSource left,
@@ -88,7 +88,7 @@ final class ChunkedJoin implements BatchSource {
     return spec.givesLeft() ? rest() : null;
   }
 
-  /// Takes in as much of the right as has room, and a batch at least.
+  /// Loads as many right rows as fit in memory, and at least one batch.
   private boolean nextChunk() {
     if (chunk.isEmpty()) {
       memory.release();
@@ -113,7 +113,7 @@ final class ChunkedJoin implements BatchSource {
     return true;
   }
 
-  /// Returns more of the rows of the left that are given now that all chunks have gone by.
+  /// Returns the next left rows that an outer, semi or anti join emits after the last chunk.
   private @Nullable Batch rest() {
     BatchSource all = passing == null ? lefts.read() : passing;
     passing = all;

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Of rows that are not distinct the first. When there is no room for more of them, all others go
-/// to disk, parted by hashes, and follow when the input has ended. Owned by one thread.
+/// Hash-based `DISTINCT`, which returns the first of each set of equal rows. When the hash set is
+/// full, unseen rows spill to hash partitions, which are processed after the input ends. Owned by
+/// one thread.
 final class DistinctSource implements BatchSource {
   static final int ENTRY_BYTES = 120;
 
@@ -82,7 +83,7 @@ final class DistinctSource implements BatchSource {
     return rows.select(kept, count);
   }
 
-  /// Reserves room for a row that was seen first.
+  /// Reserves memory for a new distinct row, or starts to spill.
   private void keep(@Nullable Object[] values) {
     if (!memory.offer(values, ENTRY_BYTES)) {
       if (canSpill) {
@@ -93,9 +94,9 @@ final class DistinctSource implements BatchSource {
     }
   }
 
-  /// Writes those rows to disk that have not been seen.
+  /// Spills the rows that are not in the hash set.
   ///
-  /// @param from the first that is looked at
+  /// @param from the first row to consider
   private void putAside(Batch rows, int from, Parts others) {
     int[] of = new int[rows.size()];
     Arrays.fill(of, Parts.NONE);
@@ -108,7 +109,7 @@ final class DistinctSource implements BatchSource {
     others.add(rows, of);
   }
 
-  /// Returns the rows that had no room, when all have been there.
+  /// Returns the distinct spilled rows. Called after the input has ended.
   private BatchSource others() {
     seen.clear();
     memory.release();

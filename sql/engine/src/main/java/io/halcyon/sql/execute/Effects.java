@@ -8,17 +8,18 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Keeps functions that change something (a sequence, a lock, another session) from being called
-/// for rows that nobody takes, as whole batches would. Stateless.
+/// Limits batch sizes so that functions with side effects (on a sequence, a lock or another
+/// session) are not called for rows that are never consumed. Stateless.
 final class Effects {
   private Effects() {}
 
-  /// Returns what a step makes of rows, each of which becomes one row at most. If it has effects
-  /// and only the first rows are wanted, it gets no more at a time than may still be; one, if its
-  /// calls may see each other, like `nextval` and `currval`.
+  /// Applies a step that turns each input row into at most one row. If the step has side effects
+  /// and only the first rows are needed, it receives no more rows at a time than may still be
+  /// consumed. It receives one row at a time if its calls may observe each other, like `nextval`
+  /// and `currval`.
   ///
-  /// @param evaluated by the step
-  /// @param rowsWanted how many rows are taken at most
+  /// @param evaluated the expressions that the step evaluates
+  /// @param rowsWanted the maximum number of rows that will be consumed
   static BatchSource sparing(
       Executor executor,
       BatchSource input,
@@ -29,7 +30,8 @@ final class Effects {
     VolatileCalls calls = VolatileCalls.in(evaluated);
     boolean inTurn = executor.isRowByRow() || calls.mayInteract();
 
-    // A user's function that fails cannot be called again for just the rows that are taken.
+    // If a user-defined function fails, it cannot be called again for only the rows that are
+    // consumed.
     boolean spares =
         calls.isEmpty() ? first && !UserCalls.in(evaluated).isEmpty() : first || inTurn;
     if (!spares) {

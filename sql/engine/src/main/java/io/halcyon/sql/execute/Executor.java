@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the plans that the {@link Optimizer} chooses for the queries of one statement, on its
 /// thread.
 public final class Executor implements EvaluationContext.Subqueries {
-  /// About what a stack of 1 MB allows. Each item of `FROM` and each semi join adds a level.
+  /// About as deep as a 1 MB stack allows. Each item of `FROM` and each semi join adds a level.
   private static final int OPERATOR_DEPTH_MAX = 640;
 
   private final Tables tables;
@@ -43,9 +43,9 @@ public final class Executor implements EvaluationContext.Subqueries {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
       };
 
-  /// Makes the changes within a statement's `WITH`.
+  /// Executes the DML within a statement's `WITH`.
   public interface ChangedRows {
-    /// Returns what a change returns; makes it if it was not made yet.
+    /// Returns the `RETURNING` rows of a DML query, and executes it first if it has not run yet.
     BatchSource rows(BoundQuery.Changed changed);
   }
 
@@ -53,8 +53,8 @@ public final class Executor implements EvaluationContext.Subqueries {
     this(tables, budget, new PlanCache(null), null);
   }
 
-  /// @param budget asked before each batch of each step whether the statement is to go on
-  /// @param profile takes what the operators do; null unless the statement is explained
+  /// @param budget also checked for cancellation before each batch of each operator
+  /// @param profile collects operator statistics; null unless the statement is explained
   public Executor(
       Tables tables, MemoryBudget budget, PlanCache plans, @Nullable ExecutionProfile profile) {
     this.tables = tables;
@@ -63,7 +63,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     this.profile = profile;
   }
 
-  /// Says who makes the changes within the statement's `WITH`.
+  /// Sets the executor of the DML within the statement's `WITH`.
   public void makeChanges(ChangedRows by) {
     changes = by;
   }
@@ -83,7 +83,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     return new EvaluationContext(session, parameters, this, List.of(), budget);
   }
 
-  /// Returns all rows of a query, a batch at a time, all of them kept.
+  /// Runs a query and returns all its batches. Their memory stays reserved.
   public List<Batch> all(BoundQuery query, EvaluationContext context) {
     return Sources.all(open(query, context), budget);
   }
@@ -95,7 +95,7 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Opens a query.
   public BatchSource open(BoundQuery query, EvaluationContext context) {
-    // The first is the statement's own, and contains those that follow.
+    // The first query is the statement's own, and contains the later ones.
     if (statement == null) {
       statement = query;
       rowByRow |= VolatileCalls.in(query).shareState(_ -> false);
@@ -105,23 +105,24 @@ public final class Executor implements EvaluationContext.Subqueries {
     return open(plan, context);
   }
 
-  /// Opens a query whose volatile calls for a row are made only when that row is asked for.
+  /// Opens a query that makes a row's volatile calls only when that row is requested.
   public BatchSource openRowByRow(BoundQuery query, EvaluationContext context) {
     rowByRow = true;
     return open(query, context);
   }
 
-  /// Opens a query whose volatile calls are made a row at a time, and gathers its rows to batches.
+  /// Opens a query that makes its volatile calls one row at a time, and coalesces its rows into
+  /// batches.
   public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
     return Sources.gathered(openRowByRow(query, context), query.columns());
   }
 
-  /// Returns whether the statement's query calls a user's function that may change tables.
+  /// Returns whether the statement's query calls a user-defined function that may modify tables.
   boolean callsVolatileFunctions() {
     return statement != null && VolatileCalls.in(statement).hasUserCalls();
   }
 
-  /// Returns whether each step with volatile calls passes on a row before it takes the next.
+  /// Returns whether each operator with volatile calls emits a row before it reads the next.
   boolean isRowByRow() {
     return rowByRow;
   }
@@ -137,12 +138,12 @@ public final class Executor implements EvaluationContext.Subqueries {
     return subplans.hasAnswered(subquery);
   }
 
-  /// Reserves room for rows that are kept.
+  /// Reserves memory for rows that the caller retains.
   public void keep(Batch rows) {
     budget.reserve(rows);
   }
 
-  /// Returns room for rows that a change keeps, and that can go to disk.
+  /// Returns a memory account for rows that DML retains and can spill.
   public OperatorMemory room() {
     return budget.operator(_ -> {});
   }
@@ -160,7 +161,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     return budget.operator(profile == null ? _ -> {} : profile.of(plan)::spilled);
   }
 
-  /// Tells `EXPLAIN ANALYZE` about a choice that an adaptive operator has made.
+  /// Reports a decision of an adaptive operator to `EXPLAIN ANALYZE`.
   void report(PhysicalPlan plan, Consumer<OperatorProfile> choice) {
     if (profile != null) {
       choice.accept(profile.of(plan));

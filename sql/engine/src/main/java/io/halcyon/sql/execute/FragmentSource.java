@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 /// Runs a {@link PhysicalOperator.ShardFragment} that has joins, or else its fallback. It holds the
 /// broadcast rows. Owned by one thread.
 final class FragmentSource implements BatchSource {
-  // Of all joins together; a shard holds as much while it evaluates a page.
+  // The limit for all joins together. A shard holds the same amount while it evaluates a page.
   private static final int BROADCAST_ROWS_MAX = 128 * Batch.ROWS;
   private static final int BROADCAST_BYTES_MAX = 8 << 20;
 
-  /// In place of the index of a column that the joined row lacks.
+  /// The position of a column that the joined row does not contain.
   private static final int ABSENT = -1;
 
   private final Executor executor;
@@ -123,7 +123,7 @@ final class FragmentSource implements BatchSource {
         new ScanOperators(executor, table, context).withValues(scan.access()), scan.path());
   }
 
-  /// Collects the joins of a node, and returns where its columns are in the joined row.
+  /// Collects the joins of a plan node, and returns the positions of its columns in the joined row.
   private List<Integer> place(PhysicalPlan node) {
     return switch (node.operator()) {
       case PhysicalOperator.Rearrange(var input, var order) -> Lists.map(order, place(input)::get);
@@ -173,7 +173,7 @@ final class FragmentSource implements BatchSource {
         long bytes = Footprint.of(batch);
         broadcastRows += batch.size();
         broadcastBytes += bytes;
-        // They are held decoded and encoded.
+        // The rows are held in both decoded and encoded form.
         if (broadcastRows > BROADCAST_ROWS_MAX
             || broadcastBytes > BROADCAST_BYTES_MAX
             || !memory.offer(2 * bytes)) {
@@ -211,7 +211,8 @@ final class FragmentSource implements BatchSource {
         source, batch -> new Batch(batch.size(), Lists.map(columns, batch.columns()::get)));
   }
 
-  /// Hands out the profile of each node that runs at the shards, with its count.
+  /// Passes the profile of each plan node that runs on the shards to a consumer, with its row
+  /// count.
   private void report(JoinCounts counts, BiConsumer<OperatorProfile, Long> taker) {
     executor.report(leftmost(plan), profile -> taker.accept(profile, counts.scanned()));
     for (int i = 0; i < joinPlans.size(); i++) {

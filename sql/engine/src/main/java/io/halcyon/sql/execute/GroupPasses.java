@@ -22,23 +22,22 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Groups rows by sorting them, for aggregates that want their rows in an order or distinct, or
-/// that keep them all. There is a pass for each order that is wanted; between several, the rows and
-/// the groups so far wait, on disk if need be. Groups come in the order of their keys. Owned by one
-/// thread.
+/// Sort-based aggregation, for aggregates that are ordered, are `DISTINCT` or retain all their
+/// rows. It makes one pass for each required order. Between passes, the input rows and the results
+/// so far are spooled, on disk if necessary. Groups are returned in key order. Owned by one thread.
 final class GroupPasses implements BatchSource {
   private final BoundQuery.Group group;
   private final BatchSource input;
   private final EvaluationContext context;
   private final OperatorMemory memory;
   private final List<Spool> spools = new ArrayList<>();
-  // Of the groups so far, and where the query's columns are among them.
+  // The columns of the results so far, and the position of each query column among them.
   private final List<OutputColumn> columns;
   private final int[] places;
   private @Nullable BatchSource groups;
 
-  /// @param filter for which rows the order's keys are computed; null for all
-  /// @param own the number of the one aggregate that it is for; -1 if for any
+  /// @param filter selects the rows for which the sort keys are computed; null for all rows
+  /// @param own the index of the only aggregate that may use this pass; -1 if it can be shared
   private record Pass(List<SortKey> order, @Nullable BoundExpression filter, int own) {
     static final Pass AS_THEY_COME = new Pass(List.of(), null, -1);
   }
@@ -53,7 +52,7 @@ final class GroupPasses implements BatchSource {
     this.places = IntStream.range(0, group.columns().size()).toArray();
   }
 
-  /// Returns the numbers of the aggregates of each pass.
+  /// Returns the indexes of the aggregates of each pass.
   private static Map<Pass, List<Integer>> passes(List<Aggregate> aggregates) {
     Map<Pass, List<Integer>> passes = new LinkedHashMap<>();
     List<Integer> anywhere = new ArrayList<>();
@@ -74,7 +73,8 @@ final class GroupPasses implements BatchSource {
         passes.computeIfAbsent(pass, _ -> new ArrayList<>()).add(i);
       }
     }
-    // Last, as its results need not wait then: they are often arrays of rows, which cannot on disk.
+    // The unordered pass runs last, so its results are not spooled. They are often arrays of rows,
+    // which cannot spill.
     List<Integer> unordered = passes.remove(Pass.AS_THEY_COME);
     if (unordered != null) {
       passes.put(Pass.AS_THEY_COME, unordered);
@@ -95,7 +95,7 @@ final class GroupPasses implements BatchSource {
     return found;
   }
 
-  /// Makes all passes but the last.
+  /// Runs all passes except the last, which runs as its results are consumed.
   private void begin() {
     Map<Pass, List<Integer>> passes = passes(group.aggregates());
     List<OutputColumn> given = group.input().columns();
@@ -131,7 +131,7 @@ final class GroupPasses implements BatchSource {
     return spools.getLast().fill(rows);
   }
 
-  /// Sorts the rows for a pass, and adds what its aggregates look at.
+  /// Sorts the rows for a pass, and adds the columns that its aggregates read.
   private List<SortedAggregate> aggregates(
       Pass pass, List<Integer> numbers, AddedColumns rows, List<SortKey> keys) {
     int early = rows.filter(pass.filter());

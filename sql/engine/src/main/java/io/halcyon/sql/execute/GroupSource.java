@@ -14,9 +14,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Groups rows and aggregates over them. Where each row can be taken in by itself, only the states
-/// of the aggregates are kept; an aggregate that wants its rows in an order, or distinct, has them
-/// sorted. Stateless.
+/// Chooses the aggregation operator. Hash aggregation is used if the aggregates can consume rows
+/// one by one, so that only their states are stored. Ordered and `DISTINCT` aggregates need
+/// sort-based aggregation. Stateless.
 final class GroupSource {
   private GroupSource() {}
 
@@ -31,7 +31,8 @@ final class GroupSource {
         group.columns(), HashJoin.types(group.input().columns()), states, input, memory);
   }
 
-  /// Keeps only the columns that are looked at: the others would take room, be they NULL.
+  /// Opens a sort-based aggregation over only the referenced columns. Other columns would use
+  /// memory even if they are NULL.
   private static BatchSource kept(
       BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
     List<BoundExpression> looking = new ArrayList<>(group.keys());

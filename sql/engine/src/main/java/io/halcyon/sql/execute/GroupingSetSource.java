@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Groups the same rows in several ways, one after the other. Stateless.
+/// Evaluates `GROUPING SETS` by aggregating the same spooled rows once for each set. Stateless.
 final class GroupingSetSource {
   private GroupingSetSource() {}
 
@@ -72,7 +72,7 @@ final class GroupingSetSource {
         GroupSource.of(group, rows, context, memory), found -> widened(all, set, found));
   }
 
-  /// Returns the groups of one set with the keys of all.
+  /// Widens the groups of one set to the key columns of all sets.
   private static Batch widened(BoundQuery.GroupingSets all, List<Integer> set, Batch found) {
     int first = all.keys().size();
     List<Vector> wide = new ArrayList<>();

@@ -15,29 +15,29 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Joins each batch of the left with rows of the right that are held in a hash table; without keys
-/// every row is a candidate. If the right has no room in memory, both sides go to disk first. Owned
-/// by one thread.
+/// A hash join that builds a table of the right input and probes it with each batch of the left.
+/// Without keys, every row is a candidate. If the right input does not fit in memory, both inputs
+/// spill to disk first. Owned by one thread.
 ///
-/// An inner join does not trust estimates: while it takes in a long right it reads ahead in the
-/// left, and if that ends first the two change roles ({@link ReversedJoin}).
+/// An inner join does not trust estimates. While it builds from a long right input, it reads ahead
+/// in the left. If the left ends first, the two swap roles ({@link ReversedJoin}).
 ///
-/// The right is asked for once, or, as long as that is better ({@link Lookup}), for what each batch
-/// of the left needs.
+/// The right input is normally read once. With a {@link Lookup}, only the matches of each left
+/// batch are read, for as long as that is cheaper.
 final class HashJoin implements BatchSource {
-  /// What a hash table takes for each row, besides the row.
+  /// The hash table's memory overhead for each row.
   static final int ENTRY_BYTES = 96;
 
-  /// The left is read ahead so that the right has at most so many times its rows.
+  /// The left input is read ahead so that the right has at most this many times as many rows.
   private static final int LEAD = 4;
 
-  /// Gives the rows of the right for a batch of the left.
+  /// Opens the right input for a batch of the left.
   interface Inner extends Function<Batch, BatchSource> {}
 
-  /// Gives the rows of the right that a batch of the left needs. The join then keeps no rows of the
-  /// right alone.
+  /// Reads only the right rows that a left batch can match. The join must not return unmatched
+  /// right rows.
   ///
-  /// @param rowsMax after so many left rows, all of the right is read instead
+  /// @param rowsMax the number of left rows after which the whole right input is read instead
   record Lookup(Inner inner, long rowsMax) {}
 
   private final JoinSpec spec;
@@ -47,17 +47,17 @@ final class HashJoin implements BatchSource {
   private final EvaluationContext context;
   private final OperatorMemory memory;
   private @Nullable BatchSource right;
-  // Whether the table has only what a batch needs.
+  // Whether the hash table holds only the matches of one left batch.
   private boolean partial;
   private long lookedUp;
   private @Nullable JoinTable table;
-  // The batch of the left under way.
+  // The current left batch.
   private @Nullable Batch rows;
   private boolean over;
-  // What goes on in the place of this: on disk, or with the roles changed.
+  // The operator that has replaced this one: a spilling join or a reversed join.
   private @Nullable BatchSource instead;
 
-  /// @param lookup null to read all of the right at once
+  /// @param lookup null to read the whole right input at once
   HashJoin(
       JoinSpec spec,
       BatchSource left,
@@ -103,10 +103,11 @@ final class HashJoin implements BatchSource {
     return more;
   }
 
-  /// Begins with a batch of the left.
+  /// Starts to probe with a left batch.
   ///
-  /// @param batch null if there are no more
-  /// @return what is left over of the right when the left has ended, if anything is
+  /// @param batch null if the left input has ended
+  /// @return the unmatched right rows once the left input has ended; null if there are none to
+  ///     return
   private @Nullable Batch begin(@Nullable Batch batch) {
     JoinTable with = table;
     if ((batch != null || spec.keepsRight()) && (with == null || partial)) {
@@ -125,8 +126,8 @@ final class HashJoin implements BatchSource {
     return null;
   }
 
-  /// Returns the rows of the right that a batch needs, or all; null if the join goes on in another
-  /// way.
+  /// Returns a hash table of the right rows that a batch needs, or of all right rows. Returns null
+  /// if another operator has taken over.
   private @Nullable JoinTable table(@Nullable Batch batch) {
     Lookup by = lookup;
     if (by == null || batch == null || lookedUp >= by.rowsMax()) {
@@ -139,7 +140,8 @@ final class HashJoin implements BatchSource {
         spec, Sources.whole(by.inner().apply(batch), spec.rightColumns()), context);
   }
 
-  /// Takes in the right; returns null if the join goes on in another way.
+  /// Builds the hash table from the whole right input. Returns null if another operator has taken
+  /// over.
   private @Nullable JoinTable build(@Nullable Batch first) {
     BatchSource rights = inner.apply(first == null ? Batches.nulls(spec.leftColumns(), 0) : first);
     right = rights;
@@ -182,11 +184,11 @@ final class HashJoin implements BatchSource {
     return new JoinTable(spec, whole, context);
   }
 
-  /// Goes on by way of the disk. Rows without keys cannot be parted, nor can those that were parted
-  /// in vain.
+  /// Switches to a spilling join. A block nested loop is used if there are no keys, or if repeated
+  /// partitioning has not made the rows fit.
   ///
-  /// @param kept what was taken of the right
-  /// @param first what was taken of the left
+  /// @param kept the right rows read so far
+  /// @param first the left batch read so far
   private void spill(List<Batch> kept, BatchSource rights, @Nullable Batch first) {
     BatchSource lefts = first == null ? left : Sources.concat(List.of(first), left);
     instead =

@@ -46,13 +46,13 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
         join, executor.open(join.left(), context), () -> executor.open(join.right(), context));
   }
 
-  /// Joins given rows in place of those of the plan's inputs.
+  /// Joins the given rows instead of the plan's inputs.
   BatchSource open(
       PhysicalOperator.HashJoin join, BatchSource lefts, Supplier<BatchSource> rights) {
     JoinCondition condition = join.condition();
     int leftWidth = join.left().columns().size();
     BitSet used = join.used();
-    // Searches and subqueries were planned for the columns in their original places.
+    // Searches and subqueries were planned for the columns in their original positions.
     boolean narrows =
         condition.search() == null && condition.residual().stream().allMatch(Conjuncts::movable);
     Layout left = narrows ? Layout.of(join.left(), used, 0) : Layout.whole(join.left());

@@ -17,13 +17,14 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is joined.
+/// The compiled description of a join.
 ///
-/// @param leftKeys over the left, equal to `rightKeys` over the right; perhaps none
-/// @param keyTypes of the keys
-/// @param residual over both; null for none
-/// @param partners what of the residual tells the candidates; null if there are keys, or nothing
-///   does
+/// @param leftKeys the key expressions over the left input, which must equal `rightKeys` over the
+///     right; may be empty
+/// @param keyTypes the types of the keys
+/// @param residual the remaining predicate over both inputs; null for none
+/// @param partners the part of the residual that can find candidates; null if there are keys, or if
+///     no part can
 record JoinSpec(
     JoinKind kind,
     List<OutputColumn> leftColumns,
@@ -33,17 +34,17 @@ record JoinSpec(
     List<SqlType> keyTypes,
     @Nullable Conjunction residual,
     @Nullable JoinSearch partners) {
-  /// Returns whether rows of the left without a partner are kept.
+  /// Returns whether unmatched left rows are returned.
   boolean keepsLeft() {
     return kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;
   }
 
-  /// Returns whether rows of the right without a partner are kept.
+  /// Returns whether unmatched right rows are returned.
   boolean keepsRight() {
     return kind == JoinKind.RIGHT || kind == JoinKind.FULL;
   }
 
-  /// Returns what a table of the right takes for each row, besides the row.
+  /// Returns the memory overhead for each row in a table of the right input.
   int entryBytes() {
     return HashJoin.ENTRY_BYTES
         * (partners instanceof Alternatives(var matches) ? 2 * matches.size() : 1);
@@ -64,15 +65,15 @@ record JoinSpec(
     return key.hasNull() ? null : key;
   }
 
-  /// Returns whether rows of the left are given once all of their partners are known.
+  /// Returns whether left rows are emitted after all their matches are known, as in outer, semi and
+  /// anti joins.
   boolean givesLeft() {
     return keepsLeft() || kind == JoinKind.SEMI;
   }
 
-  /// Returns the rows of the left that are given once all of their partners are known; perhaps
-  /// none.
+  /// Returns the left rows to emit after all their matches are known. The result may be empty.
   ///
-  /// @param found those that have one
+  /// @param found the left rows that have a match
   Batch rest(Batch lefts, BitSet found) {
     if (!givesLeft()) {
       return new Batch(0, List.of());

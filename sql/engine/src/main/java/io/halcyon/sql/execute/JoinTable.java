@@ -17,31 +17,34 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of the right of a join by their keys, and how far a batch of the left has come with them.
-/// Without keys every row is a candidate that {@link Partners} leave. Owned by one thread.
+/// The hash table of a join's right rows, with the probe position in the current left batch.
+/// Without keys, the candidates are all rows, or those that {@link Partners} finds. Owned by one
+/// thread.
 final class JoinTable {
   private static final Batch NONE = new Batch(0, List.of());
   private static final int END = -1;
 
-  /// Fewer rows are all tried sooner than they are searched.
+  /// With fewer rows, trying all pairs is faster than a search.
   private static final int SEARCHED_ROWS_MIN = 32;
 
   private final JoinSpec spec;
   private final EvaluationContext context;
   private final Batch right;
   private final KeyNumbers keys = new KeyNumbers();
-  // By the number of a key its first row, and by row the next one with the same key.
+  // The hash chains: the first row for each key number, and for each row the next row with the same
+  // key.
   private final int[] first;
   private final int[] following;
   private Partners.@Nullable Search search;
   private final BitSet matched = new BitSet();
-  // Of the batch of the left under way.
+  // The probe state for the current left batch.
   private Batch left = new Batch(0, List.of());
   private int[] numbers = {};
   private BitSet found = new BitSet();
   private int row;
   private int candidate = END;
-  // If there is a search: what it has for the batch, and which of the row's candidates is next.
+  // Used with a search: its results for the batch, and the position among the current row's
+  // candidates.
   private @Nullable IntFunction<Candidates> searched;
   private Candidates candidates = new Candidates(new int[0], 0, 0);
   private int place;
@@ -75,7 +78,7 @@ final class JoinTable {
     Arrays.fill(first, END);
     List<Vector> values = JoinSpec.evaluate(spec.rightKeys(), right, context);
     boolean one = !spec.kind().pairs() && spec.residual() == null;
-    // From the last, so that partners come in their order.
+    // Iterates backwards, so that each chain lists its rows in input order.
     for (int at = right.size() - 1; at >= 0; at--) {
       GroupKey key = spec.key(values, at);
       if (key != null) {
@@ -87,7 +90,7 @@ final class JoinTable {
     }
   }
 
-  /// Begins with a batch of the left.
+  /// Starts to probe with a left batch.
   void begin(Batch batch) {
     left = batch;
     if (search != null) {
@@ -124,9 +127,10 @@ final class JoinTable {
     return known;
   }
 
-  /// Returns the next pairs, perhaps none; where only their left is wanted, they are but noted.
+  /// Returns the next matching pairs, which may be none. Semi and anti joins only record the
+  /// matches.
   ///
-  /// @return null if the batch of the left has been gone through.
+  /// @return null if the left batch is exhausted
   @Nullable Batch pairs() {
     if (row >= left.size()) {
       return null;
@@ -187,14 +191,14 @@ final class JoinTable {
     return size == count ? both : both.select(kept, size);
   }
 
-  /// Returns which rows of the batch of the left have had a partner so far; none in an inner join,
-  /// which does not care.
+  /// Returns the rows of the left batch that have matched so far. An inner join does not need them
+  /// and may leave the set empty.
   BitSet found() {
     return found;
   }
 
-  /// Returns the rows of the right that no row of the left has met; null if there are none, or they
-  /// are not wanted.
+  /// Returns the right rows that matched no left row; null if there are none, or if the join does
+  /// not return them.
   @Nullable Batch unmatched() {
     if (!spec.keepsRight()) {
       return null;

@@ -20,11 +20,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers a subquery by joining it with the distinct rows of each outer batch. Serves one
-/// statement.
+/// Evaluates a correlated subquery by joining it with the distinct rows of each outer batch. Serves
+/// one statement.
 
 final class JoinedAnswers implements BatchedAnswers.Method {
-  /// So many outer values are remembered, to tell whether batches repeat each other.
+  /// The number of outer values that are tracked to detect repetition between batches.
   private static final int SEEN_MAX = 4 * Batch.ROWS;
 
   private final Executor executor;
@@ -40,7 +40,7 @@ final class JoinedAnswers implements BatchedAnswers.Method {
     this.columns = plan.outerColumns().stream().mapToInt(Integer::intValue).toArray();
   }
 
-  /// Values that recur are left to the execution for each row, which memoizes its answers.
+  /// Recurring values are left to row-by-row execution, which memoizes its results.
   @Override
   public boolean suits(Batch outer) {
     if (seen.size() > SEEN_MAX) {

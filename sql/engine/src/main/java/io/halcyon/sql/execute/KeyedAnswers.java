@@ -20,11 +20,12 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Answers a subquery that is correlated by equalities: for the new keys of each outer batch, or
-/// for all keys once that is cheaper. Serves one statement, on its thread.
+/// Evaluates a subquery that is correlated by equalities. It reads the rows for the new keys of
+/// each outer batch, or for all keys once that is cheaper. Serves one statement, on its thread.
 
 final class KeyedAnswers implements BatchedAnswers.Method {
-  /// A first batch with so few keys is mostly the only one, so it never reads the rows of all keys.
+  /// A first batch with at most this many keys is usually the only one, so it never triggers a read
+  /// of all keys.
   private static final int FEW_KEYS = 100;
 
   private final Executor executor;
@@ -34,7 +35,7 @@ final class KeyedAnswers implements BatchedAnswers.Method {
   private final Map<GroupKey, List<@Nullable Object[]>> answers = new HashMap<>();
   private @Nullable List<@Nullable Object[]> unmatched;
   private long keysAsked;
-  // Whether keys that are not among the answers have no rows.
+  // Whether the results for all keys are cached, so that a missing key has no rows.
   private boolean whole;
   private boolean tooLarge;
 
@@ -61,7 +62,7 @@ final class KeyedAnswers implements BatchedAnswers.Method {
     if (!whole && !read(wanted, outer, context)) {
       return null;
     }
-    // Taken now: another reader of the same query may have the answers forgotten meanwhile.
+    // Collected now, because another reader of the same query may evict the cached results.
     List<List<@Nullable Object[]>> taken = new ArrayList<>(keys.length);
     for (GroupKey key : keys) {
       taken.add(key == null ? List.of() : answers.getOrDefault(key, List.of()));
@@ -86,7 +87,7 @@ final class KeyedAnswers implements BatchedAnswers.Method {
     return rows;
   }
 
-  /// Reads the answers that are missing, and returns whether they have room.
+  /// Reads the results that are not cached, and returns whether they fit in memory.
   ///
   /// @param wanted for each key, an outer row that has it
   private boolean read(Map<GroupKey, Integer> wanted, Batch outer, EvaluationContext context) {
@@ -121,10 +122,10 @@ final class KeyedAnswers implements BatchedAnswers.Method {
     return room;
   }
 
-  /// Reads rows and keeps them.
+  /// Runs a query and caches its rows by key.
   ///
-  /// @param only those with these keys; null for all
-  /// @return whether they have room
+  /// @param only the keys to cache; null for all
+  /// @return whether the rows fit in memory
   private boolean take(
       PhysicalPlan query, @Nullable Set<GroupKey> only, EvaluationContext context) {
     int width = query.columns().size() - types.size();

@@ -17,9 +17,10 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Joins each row of the left with the rows of a query that looks at it. What several rows give is
-/// put together, since a batch may cost what stands above a round trip; but not much more is read
-/// ahead than has been taken, and nothing if the query has effects. Owned by one thread.
+/// Joins each left row with the rows of a correlated query. The output of several left rows is
+/// coalesced, because each batch may cost a downstream operator a round trip. The join reads ahead
+/// about as many rows as have been consumed, and none if the query has side effects. Owned by one
+/// thread.
 final class LateralJoin implements BatchSource {
   private static final long GATHERED_BYTES_MAX = 256 << 10;
 
@@ -34,11 +35,11 @@ final class LateralJoin implements BatchSource {
   private IntFunction<BatchSource> ofRows = _ -> BatchSource.of(Batch.SINGLE_ROW);
   private int at;
 
-  // Of the row at which it is; null until they are asked for.
+  // The right rows for the current left row; null until they are opened.
   private @Nullable BatchSource partners;
   private boolean found;
 
-  /// @param right returns what opens the query for the rows of a batch, by their numbers
+  /// @param right maps a left batch to a function that opens the query for a row position
   LateralJoin(
       BatchSource left,
       Function<Batch, IntFunction<BatchSource>> right,
@@ -74,7 +75,7 @@ final class LateralJoin implements BatchSource {
     }
   }
 
-  /// Returns more of what the rows of a batch are joined to.
+  /// Returns the next joined rows for a left batch.
   private List<Batch> some(Batch lefts) {
     List<Batch> some = new ArrayList<>();
     int count = 0;
@@ -84,7 +85,7 @@ final class LateralJoin implements BatchSource {
       if (joined != null && joined.size() > 0) {
         some.add(joined);
         count += joined.size();
-        // The values of the left are held anyway.
+        // The left values are not counted, because they are in memory anyway.
         List<Vector> columns = joined.columns();
         bytes +=
             Footprint.of(
@@ -95,7 +96,8 @@ final class LateralJoin implements BatchSource {
     return some;
   }
 
-  /// Returns more of what the row under way is joined to; after the last of it goes on to the next.
+  /// Returns the next joined rows for the current left row. After the last of them, advances to the
+  /// next left row.
   private @Nullable Batch joined(Batch lefts) {
     BatchSource source = partners;
     if (source == null) {

@@ -20,11 +20,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows that a query brings along: `VALUES`, and functions that return sets. Stateless.
+/// The leaf operators that read no table: `VALUES` and set-returning functions. Stateless.
 final class Leaves {
   private Leaves() {}
 
-  /// @param rowByRow whether a row with volatile calls is to be evaluated only when it is asked for
+  /// @param rowByRow whether a row with volatile calls is evaluated only when it is requested
   static BatchSource values(BoundQuery.Rows rows, boolean rowByRow, EvaluationContext context) {
     VolatileCalls calls = VolatileCalls.in(rows);
     if (calls.isEmpty() || !(rowByRow || calls.mayInteract())) {
@@ -48,10 +48,11 @@ final class Leaves {
     return new Batch(rows.rows().size(), columns);
   }
 
-  @SuppressWarnings("ReferenceEquality") // equal constants may be written differently
+  @SuppressWarnings("ReferenceEquality") // Equal constants may be written differently.
   private static Vector column(BoundQuery.Rows rows, int column, EvaluationContext context) {
     int size = rows.rows().size();
-    // As `DEFAULT` in every row: a sequence gives all its values at once.
+    // The same expression in every row, such as `DEFAULT`, is evaluated as one batch, so a sequence
+    // allocates all its values at once.
     if (size > 1
         && rows.rows().stream()
             .allMatch(row -> row.get(column) == rows.rows().getFirst().get(column))) {
@@ -65,7 +66,7 @@ final class Leaves {
     return builder.build();
   }
 
-  /// Returns the rows of functions side by side, made as they are asked for.
+  /// Returns the rows of several functions side by side, computed lazily.
   static BatchSource functions(BoundQuery.FunctionScan scan, EvaluationContext context) {
     List<Iterator<@Nullable Object[]>> sets = new ArrayList<>();
     for (BoundExpression call : scan.calls()) {
@@ -153,7 +154,7 @@ final class Leaves {
     };
   }
 
-  /// Returns the columns that a call's value makes.
+  /// Expands the result of a call into columns.
   private static @Nullable Object[] spread(BoundExpression call, @Nullable Object value) {
     int fields = call.type().fields().size();
     if (fields == 0) {

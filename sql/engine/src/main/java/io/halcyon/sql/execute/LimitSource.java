@@ -4,7 +4,8 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import org.jspecify.annotations.Nullable;
 
-/// A part of the rows; asks for no more once it has them. Owned by one thread.
+/// Applies `OFFSET` and `LIMIT`. It stops reading its input once it has enough rows. Owned by one
+/// thread.
 final class LimitSource implements BatchSource {
 
   private final BatchSource input;

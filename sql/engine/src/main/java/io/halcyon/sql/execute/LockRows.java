@@ -12,12 +12,12 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the operators that lock rows, and lets a cursor control the one below its result. Serves
-/// one statement.
+/// Opens the row-locking operators, and lets a cursor control the one directly below its result.
+/// Serves one statement.
 public final class LockRows {
   private final Executor executor;
-  // The step that is opened next on the way down from the statement's result, as long as nothing
-  // above it reads tables.
+  // The next plan node to be opened on the path down from the statement's result, as long as no
+  // node above it reads tables.
   private @Nullable PhysicalPlan belowResult;
   private @Nullable BoundQuery result;
   private @Nullable LockingSource ofResult;
@@ -26,22 +26,21 @@ public final class LockRows {
     this.executor = executor;
   }
 
-  /// Says which query's rows the client gets; before that is opened.
+  /// Sets the query whose rows the client receives. Must be called before that query is opened.
   public void result(BoundQuery query) {
     result = query;
   }
 
-  /// The client wants so many rows of the result for now: a cursor locks no more.
+  /// Sets how many result rows the client currently requests. A cursor locks no more than that.
   public void demand(long rows) {
     if (ofResult != null) {
       ofResult.demand(rows);
     }
   }
 
-  /// Reads all that the result needs of tables, and leaves its rows to be locked when they are
-  /// fetched.
+  /// Finishes all table reads for the result. Its rows are still locked only when they are fetched.
   ///
-  /// @return false if that cannot be done; nothing has happened then
+  /// @return false if that is not possible; nothing has been read in that case
   public boolean detach() {
     if (ofResult != null) {
       ofResult.detach();
@@ -49,16 +48,16 @@ public final class LockRows {
     return ofResult != null;
   }
 
-  /// Notes the plan of a query that is about to be opened.
-  @SuppressWarnings("ReferenceEquality") // queries may look alike
+  /// Records the plan of a query that is about to be opened.
+  @SuppressWarnings("ReferenceEquality") // Different queries may be equal.
   void planned(BoundQuery query, PhysicalPlan plan) {
     if (query == result) {
       belowResult = plan;
     }
   }
 
-  /// Notes that a limit or a select list is about to open its input.
-  @SuppressWarnings("ReferenceEquality") // plans may look alike
+  /// Records that a limit or a projection is about to open its input.
+  @SuppressWarnings("ReferenceEquality") // Different plans may be equal.
   void descend(PhysicalPlan plan, List<BoundExpression> evaluated, PhysicalPlan input) {
     if (plan == belowResult
         && !(input.operator() instanceof PhysicalOperator.Scan)
@@ -67,7 +66,7 @@ public final class LockRows {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // plans may look alike
+  @SuppressWarnings("ReferenceEquality") // Different plans may be equal.
   BatchSource open(PhysicalPlan plan, PhysicalOperator.Lock lock, EvaluationContext context) {
     LockingSource rows =
         new LockingSource(

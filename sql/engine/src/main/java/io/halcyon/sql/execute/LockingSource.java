@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Locks the candidates of a {@link LockPlan}, no more at a time than may still be taken, and
-/// returns those that are still rows of its query. Owned by one thread.
+/// Locks the candidate rows of a {@link LockPlan}, and returns those that still satisfy its query.
+/// It locks no more rows at a time than may still be consumed. Owned by one thread.
 final class LockingSource implements BatchSource {
   private final Executor executor;
   private final LockPlan plan;
@@ -34,9 +34,9 @@ final class LockingSource implements BatchSource {
   private @Nullable Batch ahead;
   private int from;
 
-  /// @param columns of the plan's query
-  /// @param needed those of them that are looked at
-  /// @param wanted how many rows will be taken, as far as known
+  /// @param columns the columns of the plan's query
+  /// @param needed the columns that are used
+  /// @param wanted how many rows will be consumed, as far as is known
   LockingSource(
       Executor executor,
       LockPlan plan,
@@ -62,7 +62,7 @@ final class LockingSource implements BatchSource {
     demand = rows;
   }
 
-  /// Reads the candidates to their end, into memory or a temporary file.
+  /// Reads all remaining candidates into memory or a temporary file.
   void detach() {
     if (detached != null) {
       return;
@@ -152,7 +152,7 @@ final class LockingSource implements BatchSource {
     return selected;
   }
 
-  /// Returns what the query makes of one row of each input: one row, or none.
+  /// Re-evaluates the query on one row of each input. Returns one row or none.
   private Batch rechecked(List<Batch> inputs, int row) {
     BoundQuery query =
         plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of the left side that the right has, or has not. The right's rows are counted in
-/// memory; when there is no room for more of them, all others of both sides go to disk, parted by
-/// hashes, and follow when the left has ended. Owned by one thread.
+/// Hash-based `INTERSECT` and `EXCEPT`: returns the left rows that do, or do not, occur in the
+/// right input. The right rows are counted in memory. When memory is full, rows with other keys
+/// spill from both inputs to hash partitions, which are processed after the left input ends. Owned
+/// by one thread.
 final class MatchedRows implements BatchSource {
   private final BatchSource left;
   private final BatchSource right;
@@ -25,8 +26,8 @@ final class MatchedRows implements BatchSource {
   private boolean full;
   private @Nullable BatchSource rows;
 
-  /// @param wanted whether rows are wanted that the right has
-  /// @param all whether a row of the right counts for one of the left only
+  /// @param wanted true for `INTERSECT`, false for `EXCEPT`
+  /// @param all whether each right row matches only one left row, as with `ALL`
   record Kind(List<SqlType> types, boolean wanted, boolean all) {}
 
   MatchedRows(BatchSource left, BatchSource right, Kind kind, OperatorMemory memory) {
@@ -66,7 +67,8 @@ final class MatchedRows implements BatchSource {
       if (count != null) {
         count[0]++;
       } else if (!full) {
-        // Also the one that has no room: each level gets somewhere, however large rows are.
+        // The row that exceeds the limit is added too, so each level makes progress however large
+        // the rows are.
         counts.put(key, new long[] {1});
         keep(values);
       }
@@ -100,7 +102,7 @@ final class MatchedRows implements BatchSource {
     return some.select(kept, size);
   }
 
-  /// Returns what comes of the rows that had no room, when all have been there.
+  /// Returns the results for the spilled rows. Called after both inputs have ended.
   private BatchSource others() {
     counts.clear();
     memory.release();

@@ -12,9 +12,9 @@ import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Joins two inputs that come in the order of a key, without keeping either: both are cut at the
-/// same keys into slices of about a batch, and each pair of slices is joined by itself. So memory
-/// is needed for one key's rows at most, and only those can have to go to disk. Owned by one
+/// Joins two inputs that are sorted by a key, without materializing either. Both are cut at the
+/// same keys into slices of about one batch, and each pair of slices is joined separately. Memory
+/// is therefore needed for at most the rows of one key, and only those can spill. Owned by one
 /// thread.
 final class MergeJoin implements BatchSource {
   private final JoinSpec spec;
@@ -24,12 +24,12 @@ final class MergeJoin implements BatchSource {
   private final Input left;
   private final Input right;
 
-  /// Of the slices under way: their last key, and their join.
+  /// The last key of the current slices, and their join.
   private @Nullable Object bound;
 
   private @Nullable BatchSource slices;
 
-  /// @param key of two columns by which the inputs ascend, with NULL last
+  /// @param key the two columns by which the inputs ascend, with NULL last
   MergeJoin(
       JoinSpec spec,
       JoinKey key,
@@ -40,7 +40,7 @@ final class MergeJoin implements BatchSource {
     this.spec = spec;
     this.context = context;
     this.memory = memory;
-    // Whole numbers of two sizes may be joined.
+    // Integers of different widths may be joined.
     this.order =
         Comparator.nullsLast(
             key.type().isInteger()
@@ -61,7 +61,7 @@ final class MergeJoin implements BatchSource {
         }
         joined.close();
         slices = null;
-        // A join does not read a side of which it cannot use anything.
+        // The hash join may have left a slice unread because it could not use its rows.
         left.skipSlice();
         right.skipSlice();
       }
@@ -85,12 +85,12 @@ final class MergeJoin implements BatchSource {
     right.source.close();
   }
 
-  /// One side, which gives its rows up to the bound.
+  /// One input, which returns its rows up to the current bound.
   private final class Input implements BatchSource {
     private final BatchSource source;
     private final int column;
 
-    /// Rows that are read and not given yet.
+    /// Rows that have been read but not yet returned.
     private @Nullable Batch ahead;
 
     private boolean ended;
@@ -100,7 +100,7 @@ final class MergeJoin implements BatchSource {
       this.column = column;
     }
 
-    /// Returns whether there are rows ahead, after reading if there were none.
+    /// Reads a batch if none is buffered, and returns whether any rows remain.
     boolean fill() {
       while (!ended && (ahead == null || ahead.size() == 0)) {
         ahead = source.next();
@@ -132,7 +132,7 @@ final class MergeJoin implements BatchSource {
       return rows.between(0, within);
     }
 
-    /// Returns how many of some keys are at or below the bound.
+    /// Returns the number of leading keys that are at or below the bound.
     private int within(Vector keys, int size) {
       int low = 0;
       int high = size;
@@ -149,11 +149,11 @@ final class MergeJoin implements BatchSource {
 
     void skipSlice() {
       while (next() != null) {
-        // Nobody wants them.
+        // The rows are discarded.
       }
     }
 
-    /// Only the slice is over.
+    /// Only the slice ends here; the input stays open.
     @Override
     public void close() {}
   }

@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the candidates of a join on {@link Alternatives} in one hash table for each. Owned by one
-/// thread.
+/// Finds the candidates of a join on {@link Alternatives}, with one hash table for each
+/// alternative. Owned by one thread.
 
 final class MultiHashSearch implements Partners.Search {
   private final List<Alternatives.Match> matches;
@@ -41,7 +41,7 @@ final class MultiHashSearch implements Partners.Search {
     }
   }
 
-  /// Returns what gives the distinct non-NULL keys of a row.
+  /// Returns a function from a row's position to its distinct non-NULL keys.
   private IntFunction<List<GroupKey>> keys(
       Alternatives.Match match, Alternatives.Values side, Batch rows) {
     Vector all = Partners.values(side.expression(), rows, context);

@@ -8,22 +8,23 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells which of sorted rows differ in some keys from the row before them, from batch to batch.
-/// Owned by one thread.
+/// Detects where the keys change in a sorted stream of rows, across batch boundaries. Owned by one
+/// thread.
 final class Neighbours {
   private final int[] columns;
   private final List<Comparator<@Nullable Object>> orders = new ArrayList<>();
   private final @Nullable Object[] last;
   private boolean begun;
 
-  /// @param keys columns of the rows
+  /// @param keys sort keys that are plain columns
   Neighbours(List<SortKey> keys) {
     this.columns = keys.stream().mapToInt(RowOrder::column).toArray();
     this.last = new @Nullable Object[columns.length];
     keys.forEach(key -> orders.add(RowOrder.values(key)));
   }
 
-  /// Returns whether the next row is the first of all, or has other keys than the last.
+  /// Advances to a row, and returns whether it is the first row or its keys differ from the
+  /// previous row's.
   boolean differs(Batch rows, int row) {
     boolean differs = !begun;
     begun = true;
@@ -35,12 +36,12 @@ final class Neighbours {
     return differs;
   }
 
-  /// Makes the next row the first of all.
+  /// Treats the next row as the first.
   void restart() {
     begun = false;
   }
 
-  /// Returns those of the next rows that differ.
+  /// Advances over a batch, and returns the first row of each run of equal keys.
   Batch firstOfEach(Batch rows) {
     int[] kept = new int[rows.size()];
     int count = 0;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the running operator for each node of a plan. Serves one statement, on its thread.
+/// Creates the operator for each node of a plan. Serves one statement, on its thread.
 
 final class OperatorFactory {
   /// A shorter scan returns its rows in a page or two.
@@ -109,7 +109,7 @@ final class OperatorFactory {
   }
 
   /// Opens the input of expressions. A decorrelated subquery runs once for each batch, so the pages
-  /// of a long scan are gathered to full batches for it.
+  /// of a long scan are coalesced into full batches for it.
   private BatchSource openFor(
       List<BoundExpression> expressions,
       long rowsWanted,
@@ -213,7 +213,7 @@ final class OperatorFactory {
 
   /// Opens a scan or a fragment.
   ///
-  /// @param groups takes the partial aggregates of shards; null if the rows are not aggregated
+  /// @param groups receives the partial aggregates of shards; null if the rows are not aggregated
   private BatchSource atShards(
       PhysicalPlan plan, @Nullable GroupStates groups, EvaluationContext context) {
     if (plan.operator() instanceof PhysicalOperator.ShardFragment fragment) {

@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Gives what comes of parted rows, one part after the other. Owned by one thread.
+/// Processes spilled hash partitions one after another, and concatenates their results. Owned by
+/// one thread.
 final class PartByPart implements BatchSource {
   private final IntFunction<BatchSource> open;
   private final List<Parts> parts;
   private int part = -1;
   private @Nullable BatchSource now;
 
-  /// @param open returns what comes of a part
-  /// @param parts whose files are dropped once they are done with
+  /// @param open opens the operator that processes a partition
+  /// @param parts the spilled inputs; each partition's files are deleted after it has been
+  ///     processed
   PartByPart(IntFunction<BatchSource> open, Parts... parts) {
     this.open = open;
     this.parts = List.of(parts);

@@ -10,12 +10,12 @@ import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.List;
 
-/// Joins sides that have no room in memory: both are parted by the hashes of their keys into files,
-/// and part is joined with part (the GRACE hash join: Kitsuregawa, Tanaka and Moto-oka, Application
-/// of Hash to Data Base Machine and Its Architecture, 1983). A part that still has no room is
-/// parted again.
+/// Joins inputs that do not fit in memory. Both are partitioned into files by the hashes of their
+/// keys, and corresponding partitions are joined (the GRACE hash join: Kitsuregawa, Tanaka and
+/// Moto-oka, Application of Hash to Data Base Machine and Its Architecture, 1983). A partition that
+/// still does not fit is partitioned again.
 record PartedJoin(JoinSpec spec, EvaluationContext context, OperatorMemory memory) {
-  /// Reads both sides to their ends, and returns what comes of them.
+  /// Partitions both inputs completely, and returns the join result.
   BatchSource of(BatchSource left, BatchSource right) {
     Parts rights = new Parts(memory, HashJoin.types(spec.rightColumns()));
     part(right, rights, spec.rightKeys(), spec.keepsRight());
@@ -25,7 +25,8 @@ record PartedJoin(JoinSpec spec, EvaluationContext context, OperatorMemory memor
     return new PartByPart(part -> joined(part, lefts, rights), lefts, rights);
   }
 
-  /// Rows without a key have no partner: they are spread over all parts, if they are wanted.
+  /// A row with a NULL key matches nothing. If the join returns unmatched rows, such rows are
+  /// spread over all partitions.
   private void part(
       BatchSource input, Parts into, List<CompiledExpression> keys, boolean keepsAll) {
     try (input) {

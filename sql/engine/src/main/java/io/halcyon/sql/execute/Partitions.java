@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the values of window functions to rows that come in the window's order. Partitions that end
-/// within their batch are computed where they are; one that does not is collected to its end, on
-/// disk if need be, and given out a page at a time. Owned by one thread.
+/// Appends the values of window functions to rows that arrive in the window's order. A window
+/// partition that ends within its batch is computed in place. A longer partition is buffered to its
+/// end, on disk if necessary, and returned a page at a time. Owned by one thread.
 final class Partitions implements BatchSource {
   private final BatchSource input;
   private final Layout layout;
@@ -40,23 +40,24 @@ final class Partitions implements BatchSource {
   private @Nullable List<WindowFunctions> functions;
   private int group;
   private boolean ended;
-  // The batch under way with its rows' groups, and where partitions begin that are yet to be seen.
+  // The current batch with its peer group numbers, and the start positions of its unprocessed
+  // partitions.
   private Batch rows = Batch.SINGLE_ROW;
   private int[] starts = {};
-  // While the collected partition is given out: its functions, and the next row.
+  // While the buffered partition is being returned: the state of its functions, and the next row.
   private List<WindowFunctions.Run> runs = List.of();
   private int given;
 
-  /// @param types of the rows
-  /// @param kept how many of their columns are given out, before those of the calls
-  /// @param partition columns of the rows, as those of the order
+  /// @param types the column types of the input rows
+  /// @param kept the number of input columns that are returned, before the results of the calls
+  /// @param partition the partition keys; like the order keys, they are plain columns
   record Layout(List<SqlType> types, int kept, List<SortKey> partition, List<SortKey> order) {}
 
-  /// A window function, and where its values are.
+  /// A window function call, and the columns that hold its inputs.
   record Call(BoundExpression.WindowCall bound, WindowColumns columns) {}
 
-  /// @param input of {@link Batch#ROWS} at most at a time
-  /// @param calls at least one
+  /// @param input must return at most {@link Batch#ROWS} rows a batch
+  /// @param calls at least one call
   Partitions(
       BatchSource input,
       Layout layout,
@@ -78,7 +79,7 @@ final class Partitions implements BatchSource {
   @Override
   public @Nullable Batch next() {
     if (functions == null) {
-      // Wrong offsets of frames are refused even where there are no rows.
+      // Invalid frame offsets are rejected even if there are no rows.
       functions =
           Lists.map(
               calls, call -> WindowFunctions.of(call.bound(), call.columns(), context, memory));
@@ -101,7 +102,7 @@ final class Partitions implements BatchSource {
     }
   }
 
-  /// Takes a batch; what continues the collected partition is added to that.
+  /// Reads a batch, and appends the rows that continue the buffered partition to the buffer.
   private void read() {
     Batch next = input.next();
     if (next == null) {
@@ -128,7 +129,8 @@ final class Partitions implements BatchSource {
     }
   }
 
-  /// Returns the partitions that begin and end in the batch, and begins to collect its last one.
+  /// Returns the partitions that lie entirely within the batch, and starts to buffer its last
+  /// partition.
   private Batch wholePartitions() {
     Page page = new Page(0, rows);
     Batch whole = rows.between(starts[0], starts[starts.length - 1]);

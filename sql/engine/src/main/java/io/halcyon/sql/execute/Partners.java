@@ -25,14 +25,14 @@ final class Partners {
 
   /// Finds candidates. Owned by one thread.
   interface Search {
-    /// Returns what gives those of a row, by its number.
+    /// Returns a function from a left row's position to its candidates.
     IntFunction<Candidates> of(Batch left);
   }
 
-  /// Numbers of rows of the right, each once: those in `rows` from `start` up to `end`.
+  /// Distinct row numbers of the right input: the elements of `rows` from `start` up to `end`.
   record Candidates(int[] rows, int start, int end) {}
 
-  /// Returns an expression's values over rows.
+  /// Evaluates an expression over a batch.
   static Vector values(BoundExpression expression, Batch rows, EvaluationContext context) {
     return CompiledExpression.folded(expression, rows.columns().size(), context)
         .evaluate(rows, context);

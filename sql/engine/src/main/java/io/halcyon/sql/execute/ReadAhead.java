@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the left input of a join to its end before returning any of it, if it is short, so that a
-/// runtime filter can be made of it. Owned by one thread.
+/// Buffers a short left input of a join completely before returning any of it, so that a runtime
+/// filter can be built from it. Owned by one thread.
 
 final class ReadAhead implements BatchSource {
-  /// It takes no more than this part of the statement's memory, because it only saves time.
+  /// The buffer uses at most the statement's memory divided by this, because it is only an
+  /// optimization.
   private static final int MEMORY_PART = 4;
 
   private final BatchSource input;
@@ -66,7 +67,7 @@ final class ReadAhead implements BatchSource {
     return complete;
   }
 
-  /// Returns the one batch that has been taken, followed by the buffered ones.
+  /// Returns the one batch that has been consumed, followed by the buffered batches.
   List<Batch> rowsFrom(Batch first) {
     return Stream.concat(Stream.of(first), buffered.stream()).toList();
   }

@@ -16,9 +16,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of `WITH RECURSIVE` (PostgreSQL's documentation, 7.8.2.1). A round's rows are computed
-/// as they are taken, so that `LIMIT` ends a recursion, or a round, that has no end. Two rounds are
-/// kept, on disk if need be; without `ALL` also every row so far, in memory. Owned by one thread.
+/// Evaluates `WITH RECURSIVE` (PostgreSQL's documentation, 7.8.2.1). The rows of a round are
+/// computed lazily, so `LIMIT` can stop an infinite recursion or an infinite round. Two rounds are
+/// stored, on disk if necessary. Without `ALL`, every row so far is also stored in memory. Owned by
+/// one thread.
 final class RecursionSource implements BatchSource {
   private static final int FEW_BYTES = 256 << 10;
 
@@ -30,15 +31,15 @@ final class RecursionSource implements BatchSource {
   private final OperatorMemory memory;
   private Spool round;
   private Spool spare;
-  // The rows of the round under way; null before the first.
+  // The rows of the current round; null before the first round.
   private @Nullable BatchSource current;
   private boolean ended;
-  // Rows of that round that are not yet in its spool.
+  // Rows of the current round that are not yet in its spool.
   private final List<Batch> few = new ArrayList<>();
   private int fewRows;
   private long fewBytes;
 
-  /// Opens a round over the rows of the one before.
+  /// Opens a round over the rows of the previous round.
   interface Step {
     BatchSource open(Spool last);
   }
@@ -86,8 +87,8 @@ final class RecursionSource implements BatchSource {
     return recursion.all() ? rows : Sources.mapped(rows, this::unseen);
   }
 
-  /// Keeps rows for the next round, and returns them in a batch of their own size: they may share
-  /// the memory of a larger one.
+  /// Stores rows for the next round, and returns a compact copy, because the input may share the
+  /// memory of a larger batch.
   private Batch kept(Batch rows) {
     Batch copy = Batches.copy(List.of(rows), recursion.columns());
     few.add(copy);

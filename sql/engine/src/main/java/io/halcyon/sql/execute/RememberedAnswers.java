@@ -13,18 +13,19 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a subquery had for rows around it, by the columns of these that it looks at. Owned
-/// by one statement, on its thread.
+/// Memoizes the results of a correlated subquery, keyed by the outer columns that it references.
+/// Owned by one statement, on its thread.
 final class RememberedAnswers {
   private static final long BYTES_MAX = 4 << 20;
 
-  /// Of the statement's memory: what only saves time must not make it fail.
+  /// The cache uses at most the statement's memory divided by this, because an optimization must
+  /// not make the statement fail.
   private static final int PART = 16;
 
   private final int[] columns;
   private final boolean repeatable;
   private final Map<List<@Nullable Object>, Answer> answers = new HashMap<>();
-  // The rows further out that the answers are for.
+  // The rows of the queries further out, for which the cached results are valid.
   private @Nullable List<@Nullable Object[]> around;
   private long bytes;
 
@@ -33,7 +34,7 @@ final class RememberedAnswers {
     this.repeatable = Repeatable.is(query);
   }
 
-  /// Returns the rows for a row, which are read if they are not known.
+  /// Returns the result for an outer row, and runs the subquery on a cache miss.
   List<@Nullable Object[]> rows(
       @Nullable Object[] row, EvaluationContext context, Supplier<Answer> read) {
     List<@Nullable Object> key = repeatable ? key(row, columns) : null;
@@ -59,8 +60,8 @@ final class RememberedAnswers {
     return answer.rows();
   }
 
-  /// Returns the values that are looked at; null if some could be equal and yet look different, as
-  /// 1.0 and 1.00 do.
+  /// Returns the cache key of an outer row. Returns null if a value has a type whose equal values
+  /// can be distinguishable, such as 1.0 and 1.00.
   static @Nullable List<@Nullable Object> key(@Nullable Object[] row, int[] columns) {
     List<@Nullable Object> key = new ArrayList<>(columns.length);
     for (int column : columns) {

@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An inner join whose left has turned out to be the smaller side: that is held in the hash table,
-/// and the right goes by. "Role reversal" in Graefe, Bunker and Cooper, "Hash Joins and Hash Teams
-/// in Microsoft SQL Server" (VLDB 1998). Owned by one thread.
+/// An inner hash join whose left input has turned out to be the smaller one. The left input is the
+/// build side and the right input is the probe side. This is "role reversal" in Graefe, Bunker and
+/// Cooper, "Hash Joins and Hash Teams in Microsoft SQL Server" (VLDB 1998). Owned by one thread.
 final class ReversedJoin implements BatchSource {
   private final JoinSpec spec;
   private final BatchSource right;
@@ -22,7 +22,7 @@ final class ReversedJoin implements BatchSource {
   private final JoinTable table;
   private boolean probing;
 
-  /// @param left all of its rows
+  /// @param left all rows of the left input
   ReversedJoin(JoinSpec spec, List<Batch> left, BatchSource right, EvaluationContext context) {
     this.spec = spec;
     this.right = right;
@@ -60,7 +60,7 @@ final class ReversedJoin implements BatchSource {
     }
   }
 
-  /// Returns those that meet the other conditions, with their columns in the join's order.
+  /// Restores the join's column order, and returns the pairs that satisfy the residual predicate.
   private Batch leftFirst(Batch pairs) {
     List<Vector> columns = new ArrayList<>(pairs.columns());
     Collections.rotate(columns, spec.leftColumns().size());

@@ -24,7 +24,7 @@ final class RuntimeValues {
 
   private RuntimeValues() {}
 
-  /// Returns a context that has the values of bindings over some rows.
+  /// Computes the values of bindings from rows, and returns a context that contains them.
   static EvaluationContext bind(
       List<Binding> bindings, List<Batch> rows, EvaluationContext context) {
     EvaluationContext bound = context;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Opens the scan of a plan node.
 
 record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext context) {
-  /// @param groups takes the partial aggregates of shards; null if the rows are not aggregated
+  /// @param groups receives the partial aggregates of shards; null if the rows are not aggregated
   BatchSource open(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
     RelationDescriptor table = scan.access().relation();
     if (table.kind() == RelationDescriptor.Kind.UNPOPULATED) {
@@ -39,7 +39,7 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     if (fallback != null) {
       return adaptive(scan, fallback);
     }
-    // The bounds may depend on a subquery, which must not run unless rows are asked for.
+    // The bounds may depend on a subquery, which must not run unless rows are requested.
     boolean waits =
         Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
     return widened(waits ? Sources.lazily(() -> read(scan, groups)) : read(scan, groups), scan);
@@ -79,7 +79,8 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
         });
   }
 
-  /// Evaluates once what planning has left open: parameters, settings and users' stable functions.
+  /// Evaluates once the values that planning left open: parameters, settings and user-defined
+  /// stable functions.
   TableAccess withValues(TableAccess access) {
     if (access.relation().kind().computed()) {
       return access;

@@ -10,13 +10,14 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of one source for any number of readers: taken from it when the first of them needs
-/// them, and kept for the others, on disk if need be. Owned by one thread.
+/// Shares one source among any number of readers. Rows are read when the first reader needs them,
+/// and spooled for the others, on disk if necessary. Owned by one thread.
 final class SharedRows implements AutoCloseable {
   private final BatchSource source;
   private final PagedSpool kept;
   private boolean ended;
-  // A source cannot go on after an error, which a reader may have caught.
+  // A source cannot continue after an error, which a reader may have caught. Later reads throw it
+  // again.
   private @Nullable SqlError failure;
 
   SharedRows(BatchSource source, List<SqlType> types, OperatorMemory memory) {
@@ -24,7 +25,7 @@ final class SharedRows implements AutoCloseable {
     this.kept = new PagedSpool(types, memory);
   }
 
-  /// Takes all rows now.
+  /// Reads all remaining rows now.
   void drain() {
     while (!ended) {
       take();
@@ -50,7 +51,7 @@ final class SharedRows implements AutoCloseable {
     }
   }
 
-  /// Returns another reader of all rows.
+  /// Returns a new reader that starts at the first row.
   BatchSource read() {
     return new BatchSource() {
       private int at;

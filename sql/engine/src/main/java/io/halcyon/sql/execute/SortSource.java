@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts rows: in memory as long as there is room, else by way of runs on disk. Equal rows keep
-/// their order. Of those of whom only the first few are wanted no more than twice as many batches
-/// are kept. Owned by one thread.
+/// Sorts rows in memory if they fit, and otherwise by an external merge sort. The sort is stable.
+/// If only the first few rows are needed, it runs as a top-N with a small, bounded buffer. Owned by
+/// one thread.
 final class SortSource implements BatchSource {
-  /// What the order of rows takes for each, besides the row and a copy of its keys.
+  /// The sort's memory overhead for each row, excluding the row and a copy of its keys.
   private static final int PLACE_BYTES = 32;
 
-  /// The first rows are sorted like any others if they take more.
+  /// A top-N whose rows exceed this size falls back to a full sort.
   private static final long FIRST_BYTES_MAX = 4 << 20;
 
   private BatchSource input;
@@ -33,9 +33,9 @@ final class SortSource implements BatchSource {
   private boolean begun;
   private @Nullable BatchSource merged;
 
-  /// @param keys columns of the input
-  /// @param width how many of the columns are wanted
-  /// @param rowsMax how many of the rows are wanted
+  /// @param keys sort keys that are plain input columns
+  /// @param width the number of leading columns to return
+  /// @param rowsMax the number of rows that are needed
   SortSource(
       BatchSource input,
       List<OutputColumn> columns,
@@ -69,8 +69,8 @@ final class SortSource implements BatchSource {
     return new Batch(rows.size(), rows.columns().subList(0, width));
   }
 
-  /// Takes all rows in, and returns them in their order; null if they have to be merged, or there
-  /// are none.
+  /// Reads the whole input and returns it sorted. Returns null if the input is empty or spilled
+  /// runs have to be merged.
   private @Nullable Batch begin() {
     if (rowsMax < Batch.ROWS) {
       Batch first = first((int) rowsMax);
@@ -87,7 +87,7 @@ final class SortSource implements BatchSource {
         if (!memory.offer(rows, PLACE_BYTES + Long.BYTES * keys.size())) {
           if (canSpill) {
             runs = runs == null ? new SortedRuns(types, keys, memory) : runs;
-            // With these rows, as they are in memory anyway.
+            // The run includes this batch, because it is in memory anyway.
             kept.add(rows);
             runs.add(kept);
             kept.clear();
@@ -111,7 +111,8 @@ final class SortSource implements BatchSource {
     return null;
   }
 
-  /// Returns null if they turn out too large; those so far are put back into the input then.
+  /// Runs a top-N. Returns null if its rows are too large; the rows so far are then pushed back
+  /// onto the input.
   private @Nullable Batch first(int most) {
     FirstRows first = new FirstRows(columns, keys, most);
     long unchecked = 0;

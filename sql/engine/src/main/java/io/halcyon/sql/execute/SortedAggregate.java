@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate that is given one group after the other, with the rows in the order that it wants:
-/// equal ones follow each other if it takes distinct ones. Owned by one thread.
+/// Computes one aggregate over consecutive groups whose rows arrive in the order that it requires.
+/// For a `DISTINCT` aggregate, equal rows are adjacent. Owned by one thread.
 final class SortedAggregate implements AutoCloseable {
   private final BoundExpression.Aggregate aggregate;
   private final EvaluationContext context;
@@ -34,14 +34,15 @@ final class SortedAggregate implements AutoCloseable {
   private final @Nullable Neighbours distinct;
   private final boolean skipsNulls;
   private final OperatorMemory memory;
-  // The rows of an aggregate with WITHIN GROUP, which has no state.
+  // The rows of an ordered-set aggregate (`WITHIN GROUP`), which has no accumulator.
   private final @Nullable PagedSpool set;
   private @Nullable Accumulator state;
-  // The most that a state has kept.
+  // The peak memory of an accumulator so far.
   private long keptBytes;
 
-  /// @param filter the column that says which rows count, or {@link Batch#NO_COLUMN}
-  /// @param rows get a column for each argument
+  /// @param filter the boolean column that selects the rows to aggregate, or {@link
+  ///     Batch#NO_COLUMN}
+  /// @param rows receives a column for each argument
   SortedAggregate(
       BoundExpression.Aggregate aggregate,
       int filter,
@@ -72,8 +73,7 @@ final class SortedAggregate implements AutoCloseable {
     return Lists.map(values, BoundExpression::type);
   }
 
-  /// Returns the order in which an aggregate wants the rows of a group; empty for that in which
-  /// they come.
+  /// Returns the order in which an aggregate needs the rows of a group; empty for input order.
   static List<SortKey> order(BoundExpression.Aggregate aggregate) {
     List<SortKey> order = new ArrayList<>(aggregate.order());
     for (BoundExpression argument :
@@ -85,7 +85,7 @@ final class SortedAggregate implements AutoCloseable {
     return order;
   }
 
-  /// Takes in the next rows of the group under way.
+  /// Adds the next rows of the current group.
   void add(Batch rows, int from, int to) {
     for (int i = 0; i < directColumns.size() && from < to; i++) {
       direct[i] = rows.columns().get(RowOrder.column(directColumns.get(i))).get(from);
@@ -145,7 +145,7 @@ final class SortedAggregate implements AutoCloseable {
         context.session());
   }
 
-  /// Returns the value of the group under way, and begins with the next.
+  /// Returns the result for the current group, and resets the state for the next.
   @Nullable Object finish() {
     Object value = set == null ? state().result() : OrderedSets.of(call(), set.rows());
     state = null;

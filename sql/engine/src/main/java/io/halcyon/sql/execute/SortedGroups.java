@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates over rows that come sorted by their groups. Gives a row for each group: what an
-/// earlier pass has for it, or else its keys, and then the aggregates. Owned by one thread.
+/// Aggregates rows that arrive sorted by their group keys. Each output row has the group's columns
+/// from an earlier pass, or its keys in the first pass, followed by the aggregates. Owned by one
+/// thread.
 final class SortedGroups implements BatchSource {
-  /// Fewer groups make a batch if they take more.
+  /// An output batch ends early once it reaches this size.
   private static final long BATCH_BYTES = 1 << 20;
 
   private final BatchSource input;
@@ -31,9 +32,10 @@ final class SortedGroups implements BatchSource {
   private int earlierAt;
   private boolean begun;
 
-  /// @param keys columns of the input; without any there is one group, even of no rows
-  /// @param earlier has the same groups in the same order; null in the first pass
-  /// @param columns of what is given
+  /// @param keys the group key columns; without keys there is one group, even for an empty input
+  /// @param earlier the previous pass, with the same groups in the same order; null in the first
+  ///     pass
+  /// @param columns the output columns
   SortedGroups(
       BatchSource input,
       List<SortKey> keys,

@@ -20,14 +20,15 @@ import java.util.PriorityQueue;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts what has no room in memory: runs that have are sorted and written to disk, then merged,
-/// several at a time (Knuth, The Art of Computer Programming, volume 3, 5.4.1). Equal rows keep
-/// their order, as runs do. Owned by one thread.
+/// An external merge sort. Runs that fit in memory are sorted and written to disk, and then merged
+/// several at a time (Knuth, The Art of Computer Programming, volume 3, 5.4.1). The sort is stable.
+/// Owned by one thread.
 final class SortedRuns {
-  /// How many runs are merged at a time: each has a page in memory.
+  /// The maximum number of runs in one merge. Each has one page in memory.
   static final int FAN_IN = 32;
 
-  /// A page has a row at least: of large ones fewer are in memory, so that they take about so much.
+  /// A page holds at least one row, so the fan-in is reduced for large rows until the pages total
+  /// about this size.
   private static final long PAGES_BYTES = 8 << 20;
 
   private final List<SqlType> types;
@@ -38,7 +39,7 @@ final class SortedRuns {
   private List<Run> runs = new ArrayList<>();
   private int fanIn = FAN_IN;
 
-  /// Where a run is in the file.
+  /// The position of a run in the file.
   private record Run(long from, long to) {}
 
   /// A row of a batch.
@@ -61,7 +62,7 @@ final class SortedRuns {
     }
   }
 
-  /// @param keys columns of the rows
+  /// @param keys sort keys that are plain columns
   SortedRuns(List<SqlType> types, List<SortKey> keys, OperatorMemory memory) {
     this.types = types;
     this.keys = keys;
@@ -80,7 +81,7 @@ final class SortedRuns {
     return all;
   }
 
-  /// Sorts rows and writes them; they come after those before them.
+  /// Sorts rows and writes them as a new run. Ties sort after the rows of earlier runs.
   void add(List<Batch> batches) {
     int count = Math.toIntExact(batches.stream().mapToLong(Batch::size).sum());
     int[] batchOf = new int[count];
@@ -106,7 +107,7 @@ final class SortedRuns {
     }
   }
 
-  /// Makes a batch of rows of several.
+  /// Builds one batch from rows of several batches.
   private Batch rows(List<Place> places) {
     List<Vector> columns = new ArrayList<>(types.size());
     for (int column = 0; column < types.size(); column++) {
@@ -124,7 +125,7 @@ final class SortedRuns {
     return values.build(count);
   }
 
-  /// Returns all rows in their order.
+  /// Returns all rows in sorted order.
   BatchSource merged() {
     while (runs.size() > fanIn) {
       SpillFile next = memory.file(types);
@@ -164,7 +165,8 @@ final class SortedRuns {
     @Override
     public @Nullable Batch next() {
       List<Place> places = new ArrayList<>();
-      // Rows hold the batch that they are in: not too many of these, where rows are large.
+      // Each collected row pins its source batch, so the number of finished batches is limited in
+      // case rows are large.
       int finished = 0;
       while (places.size() < Batch.ROWS && finished < fanIn) {
         Head head = heads.poll();

@@ -23,16 +23,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Sources that need no more than a function. Stateless.
+/// Factory methods and combinators for simple batch sources. Stateless.
 public final class Sources {
-  /// Of rows that are held for a moment, and expected to be few.
+  /// The limit for rows that are held briefly without a memory reservation, and are expected to be
+  /// few.
   private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
   private static final long GATHERED_BYTES_MAX = 4 << 20;
 
   private Sources() {}
 
-  /// Returns the source of several batches, none of them empty.
+  /// Returns a source of the given batches, none of which may be empty.
   static BatchSource of(List<Batch> batches) {
     return new BatchSource() {
       private int at;
@@ -47,7 +48,7 @@ public final class Sources {
     };
   }
 
-  /// Returns what a source gives, each batch changed; those that become empty are left out.
+  /// Applies a function to each batch of a source, and skips empty results.
   static BatchSource mapped(BatchSource input, UnaryOperator<Batch> change) {
     return new BatchSource() {
       @Override
@@ -68,8 +69,8 @@ public final class Sources {
     };
   }
 
-  /// As {@link #mapped}, for a step that evaluates expressions. If it fails for a row, the results
-  /// of the rows before are returned first.
+  /// As {@link #mapped}, for a step that evaluates expressions. If the step fails on a row, the
+  /// results of the preceding rows are returned first.
   static BatchSource evaluated(
       BatchSource input,
       UnaryOperator<Batch> step,
@@ -109,7 +110,7 @@ public final class Sources {
     };
   }
 
-  /// Returns batches, none of them empty, and then what a source gives.
+  /// Returns the given batches, none of which may be empty, followed by those of a source.
   static BatchSource concat(List<Batch> first, BatchSource rest) {
     return new BatchSource() {
       private int at;
@@ -126,7 +127,7 @@ public final class Sources {
     };
   }
 
-  /// Returns a source that fails once its statement is to end.
+  /// Returns a source that throws once its statement is cancelled or times out.
   static BatchSource cancellable(BatchSource input, MemoryBudget statement) {
     return new BatchSource() {
       @Override
@@ -142,7 +143,7 @@ public final class Sources {
     };
   }
 
-  /// Returns a source that is made when it is asked for.
+  /// Returns a source that is created when its first batch is requested.
   static BatchSource lazily(Supplier<BatchSource> source) {
     return new BatchSource() {
       private @Nullable BatchSource made;
@@ -171,7 +172,7 @@ public final class Sources {
     };
   }
 
-  /// Takes all that a source gives, and closes it.
+  /// Reads all batches of a source, reserves their memory, and closes the source.
   static List<Batch> all(BatchSource input, MemoryBudget budget) {
     try (input) {
       List<Batch> all = new ArrayList<>();
@@ -183,7 +184,7 @@ public final class Sources {
     }
   }
 
-  /// Takes all that a source gives as one batch that is not kept for long, and closes it.
+  /// Reads a source into one short-lived batch without reserving memory, and closes the source.
   static Batch whole(BatchSource input, List<OutputColumn> columns) {
     try (input) {
       List<Batch> all = new ArrayList<>();
@@ -202,19 +203,20 @@ public final class Sources {
     }
   }
 
-  /// Takes all that a source gives as one batch, and closes it.
+  /// Reads a source into one batch, reserves its memory, and closes the source.
   static Batch whole(BatchSource input, List<OutputColumn> columns, MemoryBudget budget) {
     List<Batch> all = all(input, budget);
     return all.isEmpty() ? Batches.nulls(columns, 0) : Batches.concat(all, columns);
   }
 
-  /// Returns the same rows in batches of the usual size at most: a sort's or a window's are all in
-  /// one, and what is computed of them would be, too.
+  /// Splits large batches into batches of at most the standard size. A sort or a window may return
+  /// all its rows in one batch, and values computed from it would be as large.
   static BatchSource sliced(BatchSource input) {
     return sliced(input, () -> Batch.ROWS);
   }
 
-  /// Returns the same rows in batches that are no larger than what is said before each, from 1 on.
+  /// Splits batches so that none exceeds `rowsMax`, which is called before each batch and must
+  /// return at least 1.
   static BatchSource sliced(BatchSource input, IntSupplier rowsMax) {
     return new BatchSource() {
       private @Nullable Batch large;
@@ -241,7 +243,7 @@ public final class Sources {
     };
   }
 
-  /// Returns the same rows with small batches put together, up to the usual size.
+  /// Coalesces small batches up to the standard size.
   static BatchSource gathered(BatchSource input, List<OutputColumn> columns) {
     return new BatchSource() {
       private boolean ended;
@@ -270,7 +272,7 @@ public final class Sources {
     };
   }
 
-  /// Returns the rows of several sources, one after the other.
+  /// Concatenates several sources.
   static BatchSource chain(List<BatchSource> sources) {
     Deque<BatchSource> left = new ArrayDeque<>(sources);
     return new BatchSource() {
@@ -292,9 +294,9 @@ public final class Sources {
     };
   }
 
-  /// Puts columns back into the order in which a query has them.
+  /// Reorders columns into the query's order.
   ///
-  /// @param places where each of them is
+  /// @param places the input position of each output column
   static BatchSource rearranged(BatchSource rows, int[] places) {
     return IntStream.range(0, places.length).allMatch(i -> places[i] == i)
         ? rows
@@ -305,9 +307,9 @@ public final class Sources {
                     batch.size(), Arrays.stream(places).mapToObj(batch.columns()::get).toList()));
   }
 
-  /// Puts columns into their places among others, which are NULL.
+  /// Places the input columns at the given positions of a wider row, whose other columns are NULL.
   ///
-  /// @param places ascending
+  /// @param places the output positions, ascending
   public static BatchSource widened(
       BatchSource rows, List<Integer> places, List<OutputColumn> columns) {
     return mapped(

@@ -19,12 +19,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Groups rows of which only the states of the aggregates are kept. When there is no room for more
-/// groups, those that there are go on, and the rows of all others go to disk, parted by their keys,
-/// to be grouped after them. So do groups that the table's layer has made at shards. Owned by one
+/// Hash aggregation, which stores only the aggregate states of each group. When memory is full,
+/// existing groups continue to aggregate. Rows of new groups spill to hash partitions and are
+/// aggregated afterwards. Partial aggregates from the shards spill in the same way. Owned by one
 /// thread.
 final class StreamedGroups implements BatchSource, GroupStates.Room {
-  /// What a group takes besides its keys, and each of its states.
+  /// The memory overhead of a group excluding its keys, and of each aggregate state.
   private static final int GROUP_BYTES = 200;
 
   private static final int STATE_BYTES = 64;
@@ -42,13 +42,13 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
   private boolean begun;
   private boolean full;
   private @Nullable BatchSource parted;
-  // Where rows of the batch under way go that have no room; null if all have.
+  // The spill partition of each row of the current batch; null if no row spills.
   private int @Nullable [] refused;
   private int size;
 
-  /// @param columns of the groups: keys, then aggregates
-  /// @param types of the rows
-  /// @param states where the source may put groups of its own
+  /// @param columns the output columns: keys, then aggregates
+  /// @param types the column types of the input rows
+  /// @param states the group table, to which the input may also add partial aggregates
   StreamedGroups(
       List<OutputColumn> columns,
       List<SqlType> types,
@@ -141,8 +141,7 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
     if (memory.offer(bytes)) {
       return;
     }
-    // No more groups, then. Those that there are cannot go to disk, and mostly do not grow for
-    // long.
+    // Admit no more groups. Existing groups cannot spill, but they usually stop growing soon.
     full |= canSpill && !states.keys().isEmpty();
     if (full) {
       memory.overdraw(bytes);

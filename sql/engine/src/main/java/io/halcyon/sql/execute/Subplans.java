@@ -20,13 +20,13 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the queries within expressions as seldom as may be: those that do not look at the rows
-/// around them once, others for many of these at a time where they can be. Serves one statement, on
+/// Runs the subqueries of expressions as few times as possible. An uncorrelated subquery runs once.
+/// A correlated subquery runs for a whole batch of outer rows if it can. Serves one statement, on
 /// its thread.
 final class Subplans {
   private static final int ROW_BYTES = 40;
 
-  /// Is around a subquery that looks at no row around it.
+  /// The placeholder outer row of an uncorrelated subquery.
   private static final @Nullable Object[] NO_ROW = {};
 
   private final Executor executor;
@@ -38,11 +38,12 @@ final class Subplans {
 
   private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = Maps.fewByIdentity();
 
-  /// All rows of a query.
+  /// All result rows of a subquery.
   ///
-  /// @param bytes reserved for them
+  /// @param bytes the memory reserved for the rows
   record Answer(List<@Nullable Object[]> rows, long bytes, MemoryBudget budget) {
-    /// Gives the room back, and returns the rows for somebody who needs them but for a moment.
+    /// Releases the memory reservation and returns the rows, for a caller that needs them only
+    /// briefly.
     List<@Nullable Object[]> released() {
       budget.release(bytes);
       return rows;
@@ -55,7 +56,7 @@ final class Subplans {
     this.recurring = recurring;
   }
 
-  /// Returns what gives all rows of a subquery for the rows of a batch, by their numbers.
+  /// Returns a function from an outer row's position to the subquery's result rows.
   IntFunction<List<@Nullable Object[]>> rows(
       Subquery subquery, Batch around, EvaluationContext context) {
     BoundQuery query = subquery.query();
@@ -66,18 +67,18 @@ final class Subplans {
     return rows != null ? rows : rowByRow(subquery, around, context);
   }
 
-  /// Returns whether what is opened in a context may be opened again for another row around it.
-  @SuppressWarnings("ReferenceEquality") // a real row may have no columns, too
+  /// Returns whether a plan opened in this context may be opened again for another outer row.
+  @SuppressWarnings("ReferenceEquality") // A real row may have no columns, too.
   static boolean isForEachRow(EvaluationContext context) {
     return !context.outerRows().isEmpty() && context.outerRows().getFirst() != NO_ROW;
   }
 
-  /// Returns whether a subquery has been run, once for all rows.
+  /// Returns whether an uncorrelated subquery has run and its result is cached.
   boolean hasAnswered(Subquery subquery) {
     return answers.containsKey(subquery.query());
   }
 
-  /// Returns what opens a query for the rows of a batch, by their numbers.
+  /// Returns a function that opens a lateral query for an outer row's position.
   IntFunction<BatchSource> lateral(BoundQuery query, Batch around, EvaluationContext context) {
     IntFunction<List<@Nullable Object[]>> rows = together(query, false, around, context);
     return rows == null
@@ -88,7 +89,7 @@ final class Subplans {
         : row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
   }
 
-  /// Runs a query for all rows of a batch at once; returns null if that cannot be done.
+  /// Runs a query for all rows of a batch at once; returns null if that is not possible.
   private @Nullable IntFunction<List<@Nullable Object[]>> together(
       BoundQuery query, boolean exists, Batch around, EvaluationContext context) {
     BatchedSubquery plan = executor.optimizer().batched(query, exists, context);

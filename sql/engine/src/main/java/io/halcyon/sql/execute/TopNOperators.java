@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the operators that spare a top-N most of the rows of a join or an aggregation.
+/// Opens the operators that let a top-N skip most rows of a join or an aggregation.
 
 record TopNOperators(Executor executor, EvaluationContext context) {
   private static final class JoinedRows {
@@ -53,7 +53,8 @@ record TopNOperators(Executor executor, EvaluationContext context) {
     });
   }
 
-  /// Returns the key of the last wanted group; null if the probes find too few, or NULL among them.
+  /// Returns the key of the last group that the top-N needs; null if the probes find too few
+  /// groups, or a NULL key.
   private @Nullable Object lastKey(PhysicalOperator.TopNGroups groups) {
     Comparator<Object> order = Order.of(groups.bound().type());
     Object last = null;

@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Computes window functions: for each partition and order that is asked for, sorts the rows and
-/// goes through them a partition at a time. Rows come in the order of the last one. Serves one
-/// query.
+/// Computes window functions. For each distinct pair of partitioning and order, it sorts the rows
+/// and processes them one partition at a time. Rows are returned in the order of the last sort.
+/// Serves one query.
 final class WindowSource {
   private final BoundQuery.Windows windows;
   private final EvaluationContext context;
   private final OperatorMemory memory;
-  // The rows so far, and their columns: those of the input, then results.
+  // The pipeline so far, and its columns: the input columns, then the results.
   private BatchSource rows;
   private final List<OutputColumn> columns;
 
@@ -49,7 +49,7 @@ final class WindowSource {
     return new WindowSource(windows, input, context, memory).computed();
   }
 
-  /// What rows are sorted by.
+  /// The partitioning and order of a window.
   private record Sorting(List<BoundExpression> partition, List<SortKey> order) {}
 
   private BatchSource computed() {

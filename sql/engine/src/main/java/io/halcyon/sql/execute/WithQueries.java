@@ -21,18 +21,18 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The `WITH` queries of one statement. One that is read in several places is run once, as far as
-/// its readers ask, and its rows are kept; so is one that is read again and again and would not
-/// give the same each time. Serves one statement, on its thread.
+/// Runs the `WITH` queries (CTEs) of one statement. A CTE with several readers runs once, only as
+/// far as they read, and its rows are spooled. The same applies to a CTE that is read repeatedly
+/// and is not deterministic. Serves one statement, on its thread.
 final class WithQueries {
   private final Executor executor;
   private final IdentityHashMap<Definition, Kept> kept = Maps.fewByIdentity();
-  // Those that are computing rows at this moment, the innermost first.
+  // The recursion rounds that are currently computing rows, the innermost first.
   private final Deque<Round> rounds = new ArrayDeque<>(1);
   private boolean closesWithStatement;
   private final IdentityHashMap<BoundQuery.Working, Batch> domains = Maps.fewByIdentity();
 
-  /// @param around the rows that they were made for; empty if they look at none
+  /// @param around the outer rows for which the CTE was run; empty if it is uncorrelated
   private record Kept(SharedRows rows, List<@Nullable Object[]> around) {}
 
   /// A round of a recursion. Several rounds of one recursion may be open, for different readers.
@@ -40,10 +40,10 @@ final class WithQueries {
     private final BoundQuery.Working working;
     private final Spool last;
     private final BatchSource rows;
-    // The queries that read `last`.
+    // The spooled CTEs that read `last`.
     private final IdentityHashMap<Definition, Kept> made = Maps.fewByIdentity();
 
-    /// @param last the rows of the round before
+    /// @param last the rows of the previous round
     Round(BoundQuery.Working working, Spool last, Supplier<BatchSource> step) {
       this.working = working;
       this.last = last;
@@ -107,8 +107,8 @@ final class WithQueries {
             HashJoin.types(query.columns()),
             memory);
     owner.put(definition, new Kept(rows, around));
-    // A function may change a table, after which no scan of it can begin. A recursion may have no
-    // end.
+    // A function may modify a table, after which no scan of it can begin. A recursion is not
+    // drained, because it may be infinite.
     if (executor.callsVolatileFunctions()
         && !(query instanceof BoundQuery.Recursion)
         && ScanSearch.any(query, _ -> true)) {
@@ -117,7 +117,7 @@ final class WithQueries {
     return rows;
   }
 
-  /// Ends the scans of the queries that were not read to their end.
+  /// Closes the scans of the CTEs that were not read to their end.
   private static void closeAll(Map<Definition, Kept> queries) {
     queries.values().forEach(each -> each.rows().close());
     queries.clear();
@@ -160,7 +160,7 @@ final class WithQueries {
         : round.last.read();
   }
 
-  /// Returns whether a query's rows change from round to round of a recursion that is under way.
+  /// Returns whether a query's rows change between the rounds of a running recursion.
   boolean changeByRound(BoundQuery query) {
     return roundReadBy(query) != null;
   }

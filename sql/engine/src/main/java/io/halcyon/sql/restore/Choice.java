@@ -42,22 +42,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Some tables of a backup, with what they cannot be without: their sequences, and schemas and
-/// types that the cluster lacks. What else they refer to is found in the cluster by its name.
+/// Selects tables from a backup together with their dependencies: their sequences, and the schemas
+/// and types that the cluster lacks. Other referenced objects are resolved in the cluster by name.
 ///
 /// Used by one thread.
 final class Choice {
   private final CatalogSnapshot saved;
   private final CatalogSnapshot target;
-  // What is restored, by the id that it had.
+  // The objects to restore, by their id in the backup.
   private final Map<Integer, Descriptor> taken = new TreeMap<>();
-  // What stands for an object of the backup, by the id that it had.
+  // The ids of existing cluster objects that replace objects of the backup, by the id in the
+  // backup.
   private final Map<Integer, Integer> known = new HashMap<>();
 
-  /// @param saved as it is seen in the tables' database, as is `target`
-  /// @param names of tables, as written in SQL
-  /// @throws SqlError if one is not there, or is there in the cluster, or refers to what is neither
-  ///   restored nor in the cluster
+  /// @param saved the backup's catalog, scoped to the tables' database like `target`
+  /// @param names the table names, as written in SQL
+  /// @throws SqlError if a table is not in the backup, already exists in the cluster, or references
+  ///     an object that is neither restored nor in the cluster
   Choice(CatalogSnapshot saved, List<String> names, CatalogSnapshot target) {
     this.saved = saved;
     this.target = target;
@@ -75,7 +76,7 @@ final class Choice {
     tables.forEach(table -> taken.put(table.id(), referring(table)));
   }
 
-  /// A partitioned table brings its partitions. A partition without its parent is restored
+  /// A partitioned table includes its partitions. A partition without its parent is restored
   /// detached.
   private List<TableDescriptor> withPartitions(List<String> names) {
     Map<Integer, TableDescriptor> tables = new LinkedHashMap<>();
@@ -141,8 +142,8 @@ final class Choice {
     }
   }
 
-  /// Sees to the types and functions in the expressions of a table or domain, which are kept as
-  /// text: any type of the same name will do.
+  /// Resolves the collations, types and functions in the expressions of a table or domain. The
+  /// expressions are stored as text, so any type of the same name is accepted.
   private void takeNamedBy(Descriptor user, String name) {
     Lists.filter(saved.ofKind(CollationDescriptor.class), each -> each.usedBy(user, saved))
         .forEach(this::collation);
@@ -193,7 +194,7 @@ final class Choice {
     return names;
   }
 
-  /// All but those of `public` are named with their schema.
+  /// Stored expressions qualify all types outside `public` with their schema.
   private static @Nullable OwnType ownType(CatalogSnapshot catalog, List<String> parts) {
     SchemaDescriptor schema = schemaOf(catalog, parts);
     return schema == null ? null : catalog.ownType(schema.id(), parts.getLast());
@@ -203,7 +204,8 @@ final class Choice {
     return catalog.schema(parts.size() == 1 ? "public" : parts.get(parts.size() - 2));
   }
 
-  /// What its body needs nobody can tell, so the cluster must have one.
+  /// The dependencies of a function body cannot be determined, so the function must already exist
+  /// in the cluster.
   private void function(String caller, FunctionDescriptor function) {
     SchemaDescriptor schema = target.schema(saved.schemaName(function.schema()));
     List<Integer> types =
@@ -230,7 +232,7 @@ final class Choice {
     }
   }
 
-  /// Names are those of the backup's schema, which the cluster may have under another id.
+  /// The schema id is from the backup; the cluster may have that schema under another id.
   private void requireFree(int schema, String name) {
     Integer there = known.get(schema);
     if (there != null && (target.taken(there, name) || target.ownType(there, name) != null)) {
@@ -267,7 +269,7 @@ final class Choice {
       taken.put(listed.id(), listed);
       return;
     }
-    // Rows have the places of values, not their texts.
+    // Rows store the sort positions of enum labels, not their texts.
     if (!places(there).entrySet().containsAll(places(listed).entrySet())) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
@@ -278,7 +280,7 @@ final class Choice {
     known.put(listed.arrayId(), there.arrayId());
   }
 
-  /// The cluster's domain of that name is used if it says the same.
+  /// The cluster's domain of that name is used if it has the same definition.
   private void domain(int id) {
     if (!(saved.find(id) instanceof DomainDescriptor domain) || taken.containsKey(id)) {
       return;
@@ -320,7 +322,8 @@ final class Choice {
     return places;
   }
 
-  /// One that belongs to a table comes with it; another one is used if the cluster has it.
+  /// A sequence that a restored table owns is restored with it. For any other, the cluster's
+  /// sequence of that name is used if it exists.
   private void sequence(int id) {
     if (!(saved.find(id) instanceof SequenceDescriptor sequence)) {
       throw new SqlError(SqlState.UNDEFINED_TABLE, "the backup lacks the sequence " + id);
@@ -338,7 +341,7 @@ final class Choice {
     taken.put(id, owned ? sequence : sequence.ownedBy(0, 0));
   }
 
-  /// Returns a table with foreign keys that refer to what will be there.
+  /// Returns a table whose foreign keys reference the tables that will exist after the restore.
   private TableDescriptor referring(TableDescriptor table) {
     return table.withForeignKeys(
         table.foreignKeys().stream()
@@ -346,7 +349,8 @@ final class Choice {
             .toList());
   }
 
-  /// Whether the cluster's rows are those that are referred to, nobody has looked.
+  /// Points a foreign key at a table in the cluster. The key is `NOT VALID`, because that table's
+  /// rows have not been checked.
   private ForeignKeyDescriptor referring(TableDescriptor table, ForeignKeyDescriptor key) {
     TableDescriptor before = saved.table(key.table());
     SchemaDescriptor schema = target.schema(saved.schemaName(before.schema()));
@@ -404,12 +408,12 @@ final class Choice {
         key.parentDisabled());
   }
 
-  /// Returns what is restored, in the ids that it had.
+  /// Returns the objects to restore, with their ids from the backup.
   List<Descriptor> taken() {
     return List.copyOf(taken.values());
   }
 
-  /// Returns which ids stand for others because the cluster has the same thing already.
+  /// Returns the ids of equivalent objects that the cluster already has, by the id in the backup.
   Map<Integer, Integer> known() {
     return known;
   }

@@ -10,11 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Says what becomes of the foreign keys between restored tables and others. Stateless.
+/// Describes how a restore treats the foreign keys between restored tables and other tables.
+/// Stateless.
 final class ForeignKeyNotes {
   private ForeignKeyNotes() {}
 
-  /// @param restored objects, with their ids in the backup
+  /// @param restored the restored objects, with their ids from the backup
   static List<String> of(CatalogSnapshot saved, List<Descriptor> restored) {
     Set<Integer> ids = Set.copyOf(Lists.map(restored, Descriptor::id));
     List<String> notes = new ArrayList<>();

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The SQL keys that a backup's catalog leads to: not those of dropped tables and indexes, or of
-/// unfinished loads. Immutable.
+/// Identifies the SQL keys that a backup's catalog references. Keys of dropped tables and indexes,
+/// and of unfinished loads, are excluded. Immutable.
 public final class LiveKeys {
   /// The index number of out-of-line values.
   private static final int OUT_OF_LINE = 0;
@@ -35,7 +35,7 @@ public final class LiveKeys {
     }
   }
 
-  /// @param key a stored key of SQL
+  /// @param key a stored SQL key
   public boolean contain(byte[] key) {
     ByteBuffer bytes = ByteBuffer.wrap(key).position(1);
     Prefix prefix = new Prefix(bytes.getInt(), bytes.getChar());

@@ -18,15 +18,15 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds in a cluster what the policies of a table name that is restored by itself. Without them
-/// the table would show more rows, or fewer, than it did.
+/// Resolves in the cluster the roles and relations that the policies of an individually restored
+/// table reference. Without them the table would show more or fewer rows than before.
 ///
 /// @param saved the backup's catalog
 record PolicyNeeds(CatalogSnapshot saved, CatalogSnapshot target) {
-  /// Returns the cluster's ids by those of the backup.
+  /// Returns the cluster's ids of the referenced objects, by their ids in the backup.
   ///
-  /// @param taken what is restored along
-  /// @throws SqlError 42704 if the cluster lacks one of them
+  /// @param taken the ids of the objects that are restored too
+  /// @throws SqlError 42704 if the cluster lacks a referenced object
   Map<Integer, Integer> of(TableDescriptor table, Set<Integer> taken) {
     Map<Integer, Integer> ids = new HashMap<>();
     for (Policy policy : table.security().policies()) {
@@ -59,7 +59,8 @@ record PolicyNeeds(CatalogSnapshot saved, CatalogSnapshot target) {
         : null;
   }
 
-  /// Returns their names by the numbers that decide whether a policy sees them.
+  /// Returns a relation's column names, by the numbers that determine whether a policy sees the
+  /// columns.
   private static Map<Integer, String> columns(Relation relation) {
     Map<Integer, String> names = new HashMap<>();
     if (relation instanceof TableDescriptor table) {

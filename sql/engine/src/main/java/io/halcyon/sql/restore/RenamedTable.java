@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A backup's catalog in which one table has another name, so that it can be restored beside the
-/// original. Its partitions, indexes and sequences are renamed after it, and follow it into a new
-/// schema.
+/// A backup's catalog in which one table is renamed, so that it can be restored next to the
+/// original. Its partitions, indexes and sequences get names derived from the new name, and move
+/// with it to a new schema.
 ///
-/// Foreign keys to other tables are left out: old rows would block or follow deletions in live
-/// tables. Used by one thread.
+/// Foreign keys to other tables are omitted, because the old rows would block or follow deletions
+/// in live tables. Used by one thread.
 final class RenamedTable {
-  /// Stands for a schema that the backup lacks; no stored object has this id.
+  /// The placeholder id of a schema that the backup lacks. No stored object has this id.
   private static final int NEW_SCHEMA = CatalogSnapshot.FIRST_USER_ID - 1;
 
   private final CatalogSnapshot saved;
@@ -39,7 +39,7 @@ final class RenamedTable {
   private final Set<String> given = new HashSet<>();
   private final List<Descriptor> changed = new ArrayList<>();
 
-  /// @param saved as it is seen in the table's database
+  /// @param saved the backup's catalog, scoped to the table's database
   /// @param newName `[SCHEMA.]TABLE`
   RenamedTable(CatalogSnapshot saved, TableDescriptor root, String newName) {
     List<String> parts = RestoreScope.parts(newName, 2);
@@ -116,8 +116,8 @@ final class RenamedTable {
     return candidate;
   }
 
-  /// A policy may qualify columns with its table's name. Where either name could also mean
-  /// something else, the policy might come to let other rows pass, so that is refused.
+  /// Rewrites the columns that a policy qualifies with its table's name. If either name could also
+  /// mean something else, the policy might admit other rows, so the rename is rejected.
   private static Policy.Condition requalified(
       Policy.Condition old, Policy policy, TableDescriptor table, String to) {
     String from = table.name();

@@ -33,10 +33,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Gives objects of a backup the ids, and their keys the numbers, that they have in this cluster.
+/// Maps the object ids and storage ids of a backup to their new values in this cluster.
 ///
-/// @param ids of objects, by those that they had; those that are not in it stay
-/// @param numbers of keys, by those that they had
+/// @param ids the new object ids by the old; an id that is not in the map stays the same
+/// @param numbers the new storage ids by the old
 record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   Renumbering {
     ids = Map.copyOf(ids);
@@ -86,7 +86,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
       case CompositeDescriptor composite -> composite(composite);
       case FunctionDescriptor function -> function(function);
       case DatabaseDescriptor database -> database(database);
-      // Of a whole catalog only, whose objects keep their ids.
+      // Roles are restored only with a whole catalog, whose objects keep their ids.
       case RoleDescriptor _ -> object;
     };
   }
@@ -269,7 +269,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {
-    // The type itself is filled in by whoever reads the catalog.
+    // The resolved type is filled in when the catalog is read.
     return new ColumnDescriptor(
         old.id(),
         old.name(),

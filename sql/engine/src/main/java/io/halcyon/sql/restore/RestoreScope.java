@@ -7,10 +7,10 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.scalar.StringText;
 import java.util.List;
 
-/// What to restore: everything, some tables, or one database. Names are written as in SQL.
+/// The scope of a restore: everything, some tables, or one database. Names are written as in SQL.
 ///
 /// @param database empty for none
-/// @param newName of the database or of the only table; empty to keep the name
+/// @param newName the new name of the database or of the only table; empty to keep the name
 public record RestoreScope(List<String> tables, String database, String newName) {
   public RestoreScope {
     tables = List.copyOf(tables);
@@ -25,9 +25,9 @@ public record RestoreScope(List<String> tables, String database, String newName)
     return tables.isEmpty() && database.isEmpty();
   }
 
-  /// Takes a name apart.
+  /// Splits a qualified name into its parts.
   ///
-  /// @throws SqlError 22023 if it has too many parts, or one is empty or too long
+  /// @throws SqlError 22023 if it has too many parts, or a part is empty or too long
   static List<String> parts(String name, int partsMax) {
     List<String> parts = QuotedName.parts(name);
     if (parts.size() > partsMax

@@ -19,10 +19,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One database of a backup with all its objects, as a new database of a cluster.
+/// One database of a backup with all its objects, to be restored as a new database in a cluster.
 ///
-/// Owners and privileges go to the cluster's roles of the same names. A missing role is refused:
-/// its views and `SECURITY DEFINER` functions would otherwise run as a superuser.
+/// Ownership and privileges are assigned to the cluster's roles of the same names. A missing role
+/// is an error, because its views and `SECURITY DEFINER` functions would otherwise run as a
+/// superuser.
 ///
 /// Used by one thread.
 final class RestoredDatabase {
@@ -32,7 +33,8 @@ final class RestoredDatabase {
   private final Set<Integer> ids = new HashSet<>();
   private final Map<Integer, Integer> roles = new HashMap<>();
 
-  /// @throws SqlError if the backup lacks the database, or the cluster has its name or lacks a role
+  /// @throws SqlError if the backup lacks the database, the name is taken in the cluster, or the
+  ///     cluster lacks a role
   RestoredDatabase(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
     DatabaseDescriptor database =
         backup.database(RestoreScope.parts(scope.database(), 1).getFirst());
@@ -103,17 +105,17 @@ final class RestoredDatabase {
         .toList();
   }
 
-  /// Returns what is restored, in the ids that it had.
+  /// Returns the objects to restore, with their ids from the backup.
   List<Descriptor> objects() {
     return List.copyOf(objects);
   }
 
-  /// Returns the ids of the cluster's roles by those of the backup.
+  /// Returns the ids of the cluster's roles, by the role ids in the backup.
   Map<Integer, Integer> roles() {
     return Map.copyOf(roles);
   }
 
-  /// Returns the cluster's roles that gain ownership or privileges, as they are then.
+  /// Returns the updated descriptors of the cluster's roles that gain ownership or privileges.
   List<Descriptor> grantees(Renumbering to) {
     List<Descriptor> changed = new ArrayList<>();
     for (RoleDescriptor old : saved.roles()) {

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Gives single tables, and what is restored with them, to the cluster's roles that have the names
-/// of their owners. Where there is no such role, an object goes to the first role.
+/// Assigns individually restored tables and their dependencies to the cluster's roles that have the
+/// same names as their owners. If there is no such role, the initial superuser owns the object.
 ///
-/// @param objects as they are in the backup
+/// @param objects the restored objects as they are in the backup
 record RestoredOwners(CatalogSnapshot saved, CatalogSnapshot target, List<Descriptor> objects) {
-  /// @throws SqlError 42704 if a plain role's trigger would come to run as the first role
+  /// @throws SqlError 42704 if an ordinary role's trigger would run as the initial superuser after
+  ///     the restore
   void requireSafe() {
     for (TableDescriptor table : ownerless()) {
       // Only a foreign key's action runs a trigger as the table's owner.
@@ -35,7 +36,7 @@ record RestoredOwners(CatalogSnapshot saved, CatalogSnapshot target, List<Descri
     }
   }
 
-  /// Returns a sentence for each table that changes its owner.
+  /// Returns a note for each table whose owner changes.
   List<String> notes() {
     return Lists.map(
         ownerless(),
@@ -45,7 +46,7 @@ record RestoredOwners(CatalogSnapshot saved, CatalogSnapshot target, List<Descri
                     QuotedName.of(table.name()), RoleDescriptor.FIRST.name(), formerOwner(table)));
   }
 
-  /// @param edit has the objects under their new ids
+  /// @param edit contains the objects under their new ids
   void record(CatalogEdit edit, Renumbering to) {
     for (Descriptor object : objects) {
       RoleDescriptor owner = owner(object);

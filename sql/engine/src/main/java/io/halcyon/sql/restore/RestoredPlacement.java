@@ -23,14 +23,16 @@ import java.util.stream.Collectors;
 /// Decides which placement groups restored tables are loaded into. Group numbers differ between
 /// clusters, so tablespaces are matched by name and labels.
 ///
-/// A restored tablespace has two entries among the restore's numbers: its reservation, and under
-/// its id a draft that tells its new group.
+/// A restored tablespace has two entries in the restore's map of storage ids. One is its
+/// reservation. The other, under the tablespace's id, is a shadow id that encodes its new group.
 ///
-/// @param objects to restore, as they are in the backup; only a whole catalog has tablespaces
+/// @param objects the objects to restore, as they are in the backup; only a whole catalog includes
+///     tablespaces
 record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<Descriptor> objects) {
-  /// Creates the groups of restored tablespaces, and takes a draft for each number.
+  /// Creates the groups of restored tablespaces, and allocates a shadow id for each needed storage
+  /// id.
   ///
-  /// @throws SqlError if the cluster cannot meet a rule
+  /// @throws SqlError if the cluster cannot satisfy a placement rule
   Map<Integer, Integer> drafts(Storage storage, Set<Integer> needed) {
     var _ = tablespaceIds();
     List<TablespaceDescriptor> restored =
@@ -64,7 +66,7 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
     }
   }
 
-  /// Requires that the drafts are still in the groups that their tables belong in.
+  /// Checks that the shadow ids are still in the groups that their tables belong in.
   void requireCurrent(Map<Integer, Integer> numbers) {
     groups(numbers)
         .forEach((number, group) -> {
@@ -76,7 +78,8 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
         });
   }
 
-  /// Returns the ids of the cluster's tablespaces that stand for those of restored databases.
+  /// Returns the ids of the cluster's tablespaces that replace the default tablespaces of restored
+  /// databases.
   Map<Integer, Integer> tablespaceIds() {
     Map<Integer, Integer> ids = new HashMap<>();
     for (Descriptor object : objects) {
@@ -89,7 +92,7 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
     return ids;
   }
 
-  /// Returns the new group for each storage number of the tables.
+  /// Returns the new group for each storage id of the tables.
   private Map<Integer, Integer> groups(Map<Integer, Integer> numbers) {
     boolean ownDatabases = Lists.any(objects, DatabaseDescriptor.class::isInstance);
     Map<Integer, Integer> groups = new HashMap<>();

@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells from the versions of the catalog's rows what happened to tables and databases. Not
-/// thread-safe.
+/// Reconstructs the DDL history of tables and databases from the MVCC versions of the catalog's
+/// rows. Not thread-safe.
 public final class SchemaHistory {
   private final Map<Long, Map<ByteBuffer, Optional<Summary>>> commits = new TreeMap<>();
 
-  /// @param timestamp packed, of the commit
-  /// @param name before the change: a database, or a table with its database and schema
+  /// @param timestamp the packed commit timestamp
+  /// @param name the name before the change: a database, or a table with its database and schema
   public record Event(long timestamp, String change, List<String> name) {
     public String quotedName() {
       return QuotedName.joined(name);
@@ -57,7 +57,7 @@ public final class SchemaHistory {
     }
   }
 
-  /// Adds a version of the row of an object, in any order and any number of times.
+  /// Adds a version of an object's row. Versions may be added in any order and more than once.
   ///
   /// @param value null for a deletion
   public void add(long timestamp, byte[] key, byte @Nullable [] value) {
@@ -71,7 +71,7 @@ public final class SchemaHistory {
   /// Returns the events after a timestamp, oldest first.
   public List<Event> after(long start) {
     Map<ByteBuffer, Summary> rows = new HashMap<>();
-    // Dropped objects stay here, to name what is dropped with them.
+    // Dropped objects stay in this map, so that the objects dropped with them can still be named.
     Map<Integer, Summary> byId = new HashMap<>();
     Stream.of(DatabaseDescriptor.FIRST, SchemaDescriptor.PUBLIC)
         .forEach(implied -> byId.put(implied.id(), Summary.of(implied).orElseThrow()));

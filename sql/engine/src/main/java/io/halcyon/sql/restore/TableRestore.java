@@ -28,19 +28,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Restores tables of a backup: all that its catalog has, into a cluster that has none; or some, or
-/// one database, beside those that are there.
+/// Restores tables from a backup. It restores either the whole catalog into an empty cluster, or
+/// some tables or one database next to the existing objects.
 ///
-/// Their keys are loaded under numbers of their own, to which no catalog leads (docs/adr/0025);
-/// then {@link #finish} commits a catalog that does. So they appear at once and whole, and nothing
-/// that was stored in this cluster before can be in their way.
+/// The keys are loaded under new storage ids that no catalog references (docs/adr/0025). {@link
+/// #finish} then commits a catalog that references them. The tables therefore appear atomically,
+/// and cannot collide with keys that the cluster stored before.
 ///
 /// Immutable; thread-safe.
 public final class TableRestore {
   private final SavedCatalog saved;
   private final RestoreScope scope;
 
-  /// @param names of tables, as written in SQL; none for everything
+  /// @param names the table names, as written in SQL; empty to restore everything
   public TableRestore(SavedCatalog saved, List<String> names) {
     this(saved, new RestoreScope(names, "", ""));
   }
@@ -50,7 +50,7 @@ public final class TableRestore {
     this.scope = scope;
   }
 
-  /// Returns sentences about what the restore leaves out.
+  /// Returns notes for the user about what the restore omits or changes.
   public List<String> notes(Storage storage) {
     if (scope.tables().isEmpty()) {
       return List.of();
@@ -62,10 +62,10 @@ public final class TableRestore {
     return notes;
   }
 
-  /// Takes a number for each under which the backup has keys that are needed.
+  /// Allocates a new storage id for each storage id of the backup whose keys are needed.
   ///
-  /// @return the new numbers, by those in the backup
-  /// @throws SqlError if the cluster cannot take the tables
+  /// @return the new storage ids, by those in the backup
+  /// @throws SqlError if the tables cannot be restored into the cluster
   public Map<Integer, Integer> begin(Storage storage) {
     CatalogSnapshot target = storage.look(CatalogStore::load);
     if (scope.isAll()) {
@@ -77,9 +77,9 @@ public final class TableRestore {
         .drafts(storage, numbers(objects));
   }
 
-  /// Keeps numbers while their keys are loaded; to be called every few minutes.
+  /// Renews storage ids while their keys are loaded. Must be called every few minutes.
   ///
-  /// @throws SqlError if that was not done for too long
+  /// @throws SqlError if the ids have already expired
   public static void keep(Storage storage, List<Integer> numbers) {
     storage.change(transaction -> {
       if (!StorageNumbers.keepAll(transaction, numbers)) {
@@ -94,13 +94,14 @@ public final class TableRestore {
         "the restore timed out and its loaded data was discarded: run it again");
   }
 
-  /// Has the catalog lead to what was loaded. May be repeated.
+  /// Writes the catalog entries that reference the loaded keys. Idempotent.
   ///
-  /// @param transaction that changes the catalog, see `StoredEngine.changeCatalog`
+  /// @param transaction the transaction that changes the catalog; see `StoredEngine.changeCatalog`
   /// @param level the cluster version
-  /// @param numbers that {@link #begin} has returned
-  /// @return the ids of the tables; none if an earlier call has done it, whose answer was lost
-  /// @throws SqlError if the cluster cannot take the tables any more
+  /// @param numbers the result of {@link #begin}
+  /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
+  ///     was lost
+  /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(
       StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {
     CatalogSnapshot now = CatalogStore.load(transaction);
@@ -148,10 +149,10 @@ public final class TableRestore {
                 object instanceof SequenceDescriptor sequence && sequence.position() == number);
   }
 
-  /// What is to be written.
+  /// The objects to write to the catalog.
   ///
-  /// @param objects as they are in the backup
-  /// @param known ids that stand for others
+  /// @param objects the objects as they are in the backup
+  /// @param known the ids of existing cluster objects that replace objects of the backup
   private record Wanted(List<Descriptor> objects, Map<Integer, Integer> known) {}
 
   private Wanted wanted(CatalogSnapshot target) {
@@ -159,7 +160,7 @@ public final class TableRestore {
       requireNone(target);
       List<Descriptor> objects = new ArrayList<>(saved.objects());
       DatabaseDescriptor first = saved.snapshot().database();
-      // It says whether there is a schema public.
+      // The first database's descriptor determines whether the schema `public` exists.
       if (!objects.contains(first) && !first.equals(target.database())) {
         objects.add(first);
       }
@@ -195,7 +196,7 @@ public final class TableRestore {
     return new Choice(renamed.catalog(), List.of(renamed.qualifiedName()), target);
   }
 
-  /// Objects that are always there, as the first role, are no hindrance.
+  /// Built-in objects, such as the initial superuser, do not prevent the restore.
   private static void requireNone(CatalogSnapshot target) {
     for (Descriptor object : target.all()) {
       if (object.id() >= CatalogSnapshot.FIRST_USER_ID) {
@@ -208,7 +209,7 @@ public final class TableRestore {
     }
   }
 
-  /// Returns the numbers of the keys of objects.
+  /// Returns the storage ids of the objects' keys.
   private static NavigableSet<Integer> numbers(List<Descriptor> objects) {
     NavigableSet<Integer> numbers = new TreeSet<>();
     for (Descriptor object : objects) {
@@ -227,11 +228,11 @@ public final class TableRestore {
     return numbers;
   }
 
-  /// Returns the new ids; a whole catalog keeps its own.
+  /// Returns the new object ids. A whole catalog keeps its ids.
   private Map<Integer, Integer> ids(StorageTransaction transaction, Wanted wanted) {
     Map<Integer, Integer> ids = new HashMap<>(wanted.known());
     if (!scope.isAll()) {
-      // In order: the ids of a composite type must stay consecutive.
+      // Sorted, because the ids of a composite type must stay consecutive.
       Set<Integer> old = new TreeSet<>();
       wanted.objects().forEach(object -> old.addAll(Choice.ids(object)));
       int next = CatalogStore.takeIds(transaction, old.size());

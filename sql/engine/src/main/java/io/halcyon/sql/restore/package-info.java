@@ -1,6 +1,7 @@
-/// Tables of a backup on their way into a cluster's catalog: which of their keys are needed, what
-/// they refer to, and under which ids and numbers they live from then on (docs/adr/0025). Knows
-/// nothing of files. Start with {@link io.halcyon.sql.restore.TableRestore}.
+/// Restores the tables of a backup into a cluster's catalog. It decides which keys are needed,
+/// resolves the tables' dependencies, and assigns their new object ids and storage ids
+/// (docs/adr/0025). It does not access backup files. Start with {@link
+/// io.halcyon.sql.restore.TableRestore}.
 @NullMarked
 package io.halcyon.sql.restore;
 

@@ -5,10 +5,10 @@ import io.halcyon.sql.value.VectorDistance;
 import java.util.Arrays;
 import java.util.List;
 
-/// The centres of the lists of a vector index. Immutable.
+/// The centroids of the lists of a vector index. Immutable.
 ///
-/// @param centres none for an untrained index, whose one list is number 0
-/// @param trainedOn how many vectors the index had when they were computed
+/// @param centres empty for an untrained index, whose only list is number 0
+/// @param trainedOn how many vectors the index had when the centroids were computed
 record Centroids(List<DenseVector> centres, long trainedOn) {
   static final Centroids UNTRAINED = new Centroids(List.of(), 0);
 
@@ -20,8 +20,9 @@ record Centroids(List<DenseVector> centres, long trainedOn) {
     return Math.max(1, centres.size());
   }
 
-  /// Returns the list with the least Euclidean distance, the first of equals. Entries are found
-  /// again by this, so it is a stored format.
+  /// Returns the list whose centroid is nearest by Euclidean distance; ties go to the lowest
+  /// number. Updates locate existing entries by this computation, so it is part of the stored
+  /// format.
   int listOf(DenseVector point) {
     int best = 0;
     float least = Float.POSITIVE_INFINITY;
@@ -37,7 +38,7 @@ record Centroids(List<DenseVector> centres, long trainedOn) {
 
   /// Returns the numbers of all lists, the nearest first.
   int[] ranked(DenseVector point, VectorDistance distance) {
-    // Each is `distance, as an int of the same order | list`.
+    // Each element is `distance, as an order-preserving int | list`.
     long[] order = new long[lists()];
     for (int list = 0; list < centres.size(); list++) {
       int bits =

@@ -6,13 +6,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Which rows a transaction locks before it changes them. The others are checked by its commit.
-/// Owned by the session's thread.
+/// Decides which rows a transaction locks before it modifies them. The commit validates the rows
+/// that were not locked. Owned by the session's thread.
 public final class ChangeLocks {
-  /// More keys than this at once are not locked.
+  /// A lookup of more keys than this takes no locks.
   private static final int NAMED_MAX = 1_000;
 
-  /// A statement that has changed so many rows locks no more: locks are in a leader's memory.
+  /// A statement that has modified more rows than this stops locking, because locks use the
+  /// leader's memory.
   private static final int CHANGED_MAX = 100_000;
 
   private LongSupplier changedRows = () -> 0;
@@ -21,16 +22,16 @@ public final class ChangeLocks {
   private boolean all;
   private boolean explicit;
   private boolean readCommitted;
-  // Whose keys are treated alike at the moment; 0 if none are.
+  // The row count that decides about locking while {@link #alike} runs; 0 otherwise.
   private int rowsAlike;
 
-  /// Says what kind of transaction it is. An explicit one locks all rows that it changes.
+  /// Sets the kind of transaction. An explicit transaction locks all rows that it modifies.
   public void ofTransaction(boolean isExplicit, boolean isReadCommitted) {
     explicit = isExplicit;
     readCommitted = isReadCommitted;
   }
 
-  /// Sets what tells how many rows the statement under way has changed.
+  /// Sets the supplier of the number of rows that the current statement has modified.
   void changedRows(LongSupplier count) {
     changedRows = count;
   }
@@ -43,21 +44,21 @@ public final class ChangeLocks {
     return readCommitted;
   }
 
-  /// Sets whether rows are locked that are named by their key.
+  /// Sets whether point lookups by primary key lock their rows.
   public void lockNamed(boolean locks) {
     named = locks;
   }
 
-  /// Sets whether rows that are found by a search are locked, and keys that must be free before
-  /// they are taken. Where each statement has its own snapshot, that is what lets it go on from
-  /// what others have changed since.
+  /// Sets whether rows that a scan finds are locked, and whether unique keys are locked before they
+  /// are inserted. Under `READ COMMITTED`, these locks let a statement continue from versions that
+  /// were committed after its snapshot.
   public void lockFound(boolean locks) {
     found = locks;
   }
 
-  /// Does work whose rows are locked however many they are. Where each statement has its own
-  /// snapshot, the write of a locked row is taken to go by what the lock has shown: so a statement
-  /// whose subquery locks must not change a row as it is in the snapshot.
+  /// Runs work that locks its rows regardless of their number. Under `READ COMMITTED`, a write to a
+  /// locked row is assumed to be based on the version that the lock returned. A statement whose
+  /// subquery takes locks must therefore not modify a row based on its snapshot version.
   public <R> R ofAll(Supplier<R> work) {
     boolean before = all;
     all = true;
@@ -68,8 +69,9 @@ public final class ChangeLocks {
     }
   }
 
-  /// Does work that looks for the keys of so many rows more than once, and must find them the same
-  /// each time: all as they are when locked, or all as they are in the snapshot.
+  /// Runs work that looks up the unique keys of `rows` rows more than once and needs the same
+  /// result each time. Either all lookups lock and see the latest versions, or all read the
+  /// snapshot.
   public void alike(int rows, Runnable work) {
     int before = rowsAlike;
     rowsAlike = isLarge() ? Integer.MAX_VALUE : rows;
@@ -80,19 +82,20 @@ public final class ChangeLocks {
     }
   }
 
-  /// Returns how keys are locked that are looked for in a unique index; null if they are not.
+  /// Returns the lock for a lookup of `count` keys in a unique index; null if the keys are not
+  /// locked.
   @Nullable RowLock ofKeys(int count) {
     boolean few = rowsAlike > 0 ? rowsAlike <= NAMED_MAX : count <= NAMED_MAX && !isLarge();
     return all || (found && few) ? RowLock.CHANGE : null;
   }
 
-  /// Returns whether rows that are named by their keys can be locked and read in one step. Not
-  /// under `READ COMMITTED`, whose snapshot is from before any wait.
+  /// Returns whether a point lookup can lock and read its rows in one step. It cannot under `READ
+  /// COMMITTED`, where the snapshot predates any lock wait.
   boolean locksOnRead(RowLock lock) {
     return !readCommitted && lock.strength() != LockStrength.KEY_SHARE;
   }
 
-  /// Returns how points are locked when they are read; null if they are not.
+  /// Returns the lock that point lookups take as they read; null if they take none.
   @Nullable RowLock ofPoints(@Nullable RowLock lock, int points) {
     boolean locked =
         lock != null
@@ -101,7 +104,7 @@ public final class ChangeLocks {
     return locked ? lock : null;
   }
 
-  /// Returns how rows are locked after they were read; null if they are not.
+  /// Returns the lock to take on rows after they were read; null if none is taken.
   @Nullable RowLock ofFound(@Nullable RowLock lock) {
     if (lock == null || !lock.namedOnly()) {
       return lock;
@@ -112,13 +115,13 @@ public final class ChangeLocks {
     return (found || explicit) && !isLarge() ? lock : null;
   }
 
-  /// Returns whether a lock has to wait until joins and conditions have left its row. An autocommit
-  /// statement that runs again does not lose once more if it locks as it reads.
+  /// Returns whether locking is deferred until a row has passed all joins and predicates. A retried
+  /// autocommit statement locks as it reads instead, which prevents a second serialization failure.
   boolean defers(RowLock lock) {
     return !lock.namedOnly() || (ofFound(lock) != null && (explicit || readCommitted));
   }
 
-  /// Returns whether keys are locked that are looked for in a unique index, if they are few.
+  /// Returns whether a small lookup in a unique index locks its keys.
   public boolean locksKeys() {
     return ofKeys(1) != null;
   }

@@ -49,8 +49,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of rows in one transaction: every one, whatever statement or foreign key makes it, goes
-/// through here. Owned by the session's thread.
+/// Applies the row modifications of one transaction. Every insert, update and delete goes through
+/// this class, whether a statement or a foreign key action causes it. Owned by the session's
+/// thread.
 public final class Changes {
   private final StorageTransaction transaction;
   private final Supplier<CatalogSnapshot> catalog;
@@ -65,19 +66,19 @@ public final class Changes {
   private final Exclusions exclusions;
   private final MovedRows moved;
   private final Triggers triggers = new Triggers(this);
-  // The statements that wait for a function to return, the innermost first.
+  // The statements that are suspended until a function returns, the innermost first.
   private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
   private final Map<Integer, TableWriter> writers = new HashMap<>();
-  // How many rows of each table were inserted, changed or removed.
+  // The number of inserted, updated or deleted rows, by table id.
   private final Map<Integer, Long> touched = new TreeMap<>();
   private final Set<Integer> outdated = new HashSet<>();
   private StatementChanges now = new StatementChanges();
   private boolean block;
   private @Nullable EvaluationContext context;
 
-  /// @param catalog as the transaction sees it at the moment
-  /// @param layouts of the tables of that catalog
-  /// @param rowVersion that the transaction writes rows with
+  /// @param catalog supplies the transaction's current view of the catalog
+  /// @param layouts returns the layout of a table in that catalog by its id
+  /// @param rowVersion supplies the version that the transaction writes into rows
   public Changes(
       StorageTransaction transaction,
       Supplier<CatalogSnapshot> catalog,
@@ -112,7 +113,7 @@ public final class Changes {
     return now.retained;
   }
 
-  /// Keeps rows of a table, with or without their stored values, until the statement has ended.
+  /// Retains rows of a table, with or without their stored values, until the statement ends.
   Supplier<Batch> retain(TableDescriptor table, Batch rows) {
     return retained()
         .retain(
@@ -122,29 +123,31 @@ public final class Changes {
                     stored(table).outputs().subList(0, rows.columns().size()), OutputColumn::type));
   }
 
-  /// Returns an empty set for keys of any number of rows, until the statement has ended.
+  /// Returns an empty set of keys that can spill to disk. The set is valid until the statement
+  /// ends.
   public SpillingMap keySet() {
     now.keySets.add(new SpillingMap(transaction));
     return now.keySets.getLast();
   }
 
-  /// Fails if so many keys are more than a transaction may write.
+  /// Fails if `keys` exceeds the number of keys that a transaction may write.
   public void requireWritable(long keys) {
     transaction.requireWritable(keys);
   }
 
-  /// Says whether the transaction may have more statements than one.
+  /// Sets whether the transaction may have more than one statement.
   public void ofBlock(boolean several) {
     block = several;
   }
 
-  /// Returns whether parents are locked only at the commit, for want of `KEY SHARE`. Under snapshot
-  /// isolation a parent that is locked late is a conflict if it has changed at all.
+  /// Returns whether parent rows are locked only at commit, because the cluster version lacks `KEY
+  /// SHARE`. This never applies under snapshot isolation, where a late lock would conflict with any
+  /// change to the parent.
   boolean holdsParentsLate() {
     return block && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
   }
 
-  /// A statement begins.
+  /// Begins a statement.
   public void statement(EvaluationContext newContext) {
     context = newContext;
     writers.clear();
@@ -154,34 +157,35 @@ public final class Changes {
     foreignKeys.forgetStatement();
   }
 
-  /// As {@link #statement}, of one of several parts: none of them sees what the others change, only
-  /// what may not be there twice is looked for among all. What foreign keys do comes at the end.
+  /// As {@link #statement}, for a multi-part statement. No part sees the writes of another, except
+  /// in uniqueness and exclusion checks. Foreign key actions run at the end.
   ///
-  /// @return the ids of the tables whose writes are held back, at any time
+  /// @return a live view of the ids of the tables that have buffered writes
   public Set<Integer> statementOfParts(EvaluationContext newContext) {
     statement(newContext);
     writes.hold(newContext.room());
     return now.held;
   }
 
-  /// Returns whether a row was changed by another part of the statement under way.
+  /// Returns whether another part of the current statement has modified a row.
   ///
-  /// @param primaryKey of the row as the statement sees it
+  /// @param primaryKey the row's key as the statement sees it
   public boolean changedByStatement(byte[] primaryKey) {
     return writes.has(primaryKey);
   }
 
-  /// Returns whether the statement under way is one of several parts.
+  /// Returns whether the current statement is a multi-part statement.
   public boolean ofParts() {
     return writes.holding();
   }
 
-  /// A statement has made its changes.
+  /// Ends a statement: flushes its buffered writes, runs foreign key actions and constraint checks,
+  /// and fires `AFTER` triggers.
   public void statementEnded() {
     statementEnded(() -> {});
   }
 
-  /// @param settled is run when nothing is left of it but to fire triggers
+  /// @param settled runs after the constraint checks and before the `AFTER` triggers
   public void statementEnded(Runnable settled) {
     writes.release();
     now.held.clear();
@@ -202,12 +206,12 @@ public final class Changes {
     now.release();
   }
 
-  /// Has statements make their changes in the midst of the one under way, as those of a function
-  /// do.
+  /// Suspends the current statement and runs nested statements, such as those of a function.
   ///
-  /// @param beforeWrite is told each table before they write to it; may refuse
+  /// @param beforeWrite receives the id of each table before a nested statement writes to it; may
+  ///     throw
   public <R extends @Nullable Object> R interrupt(IntConsumer beforeWrite, Supplier<R> statements) {
-    // A function may want to catch the error.
+    // A blind write would report its error only at commit, where the function could not catch it.
     presumed().forbid();
     StatementChanges outer = now;
     EvaluationContext outerContext = context;
@@ -228,10 +232,11 @@ public final class Changes {
     }
   }
 
-  /// Rows are about to be written.
+  /// Checks and records rows that are about to be written.
   ///
-  /// @param before as the statement has read them, with their stored values; null for new ones
-  /// @throws SqlError 27000 if a function has changed them since: its change would be lost
+  /// @param before the rows as the statement read them, with their stored values; null for new rows
+  /// @throws SqlError 27000 if a function has modified the rows since, because its change would be
+  ///     lost
   private void writing(TableDescriptor table, @Nullable Batch before) {
     if (writes.holding()) {
       catalog.get().partitions().withAncestors(table).forEach(each -> now.held.add(each.id()));
@@ -288,7 +293,7 @@ public final class Changes {
   /// Returns rows that were just written, with the column from which `RETURNING` reads their
   /// versions.
   ///
-  /// @param conflicted whether `ON CONFLICT` has updated them
+  /// @param conflicted whether `ON CONFLICT` updated the rows
   public Batch withVersions(Batch rows, boolean conflicted) {
     List<Vector> columns = new ArrayList<>(rows.columns());
     columns.add(
@@ -297,7 +302,7 @@ public final class Changes {
     return new Batch(rows.size(), columns);
   }
 
-  /// Returns what makes the changes that statements ask for.
+  /// Returns the entry point for DML statements, which fires triggers around each modification.
   public Triggers triggered() {
     return triggers;
   }
@@ -322,9 +327,9 @@ public final class Changes {
     return deferrals;
   }
 
-  /// Says which constraints wait for the commit, and checks what does not any more.
+  /// Implements `SET CONSTRAINTS`: sets the mode, and runs the checks that are no longer deferred.
   ///
-  /// @param constraints their ids; null for all
+  /// @param constraints the constraint ids; null for all constraints
   public void setConstraints(
       @Nullable Collection<Integer> constraints, boolean deferred, EvaluationContext newContext) {
     deferrals.set(constraints, deferred);
@@ -335,12 +340,12 @@ public final class Changes {
     }
   }
 
-  /// Returns the tables whose rows were changed so far.
+  /// Returns the ids of the tables that the transaction has modified so far.
   public Set<Integer> touched() {
     return touched.keySet();
   }
 
-  /// Returns of how many rows of each table that is so far.
+  /// Returns the number of rows modified so far, by table id.
   public Map<Integer, Long> counts() {
     if (outdated.isEmpty()) {
       return Map.copyOf(touched);
@@ -350,7 +355,7 @@ public final class Changes {
     return counts;
   }
 
-  /// Makes a table {@linkplain #counts count} as changed all over.
+  /// Makes {@link #counts} report a table as completely modified.
   public void outdate(int table) {
     outdated.add(table);
   }
@@ -361,7 +366,7 @@ public final class Changes {
     loaded(table, rows.size());
   }
 
-  /// Rows of a table were written beside the transaction.
+  /// Records that rows were bulk-loaded into a table, outside the transaction.
   public void loaded(TableDescriptor table, long rows) {
     catalog
         .get()
@@ -370,26 +375,26 @@ public final class Changes {
         .forEach(each -> touched.merge(each.id(), rows, Long::sum));
   }
 
-  /// Sees to it that rows which are loaded meet the table's foreign keys.
+  /// Checks bulk-loaded rows against the table's foreign keys.
   ///
-  /// @return how many checks must be remembered until the statement or the transaction ends
+  /// @return the number of checks that remain pending until the statement or the transaction ends
   public int checkForeignKeys(TableDescriptor table, Batch rows) {
     return foreignKeys.childrenLoaded(table, rows);
   }
 
-  /// Returns whether anything waits for the commit.
+  /// Returns whether any check or trigger is deferred until commit.
   public boolean anyDeferred() {
     return deferrals.any() || foreignKeys.anyDeferred();
   }
 
-  /// The transaction is about to commit: does all that waits for it.
+  /// Runs all deferred checks and triggers. Called just before the commit.
   public void committing(EvaluationContext newContext) {
     statement(newContext);
     deferrals.run(true);
     foreignKeys.committing();
   }
 
-  /// Inserts rows, as wide as the table; no trigger fires.
+  /// Inserts rows that have all columns of the table. No trigger fires.
   public void insert(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       tables.router().requireAccepted(table, rows, context());
@@ -402,9 +407,9 @@ public final class Changes {
     }
   }
 
-  /// Makes an update or a deletion of one row that is {@linkplain Presumed presumed} to be there.
+  /// Tries to update or delete one row without reading it, as a {@linkplain Presumed blind write}.
   ///
-  /// @return false if its rows have to be read; nothing was done then
+  /// @return false if the statement has to read its rows; nothing was written in that case
   public boolean unread(BoundChange change, TableDescriptor table) {
     boolean done =
         !table.partitioned()
@@ -421,12 +426,12 @@ public final class Changes {
     return done;
   }
 
-  /// Makes the entries of one index for rows that are there.
+  /// Writes the entries of one index for existing rows.
   public void fillIndex(TableDescriptor table, int index, Batch rows, EvaluationContext with) {
     new TableWriter(writes, layouts.apply(table.id()), schemaOf(table), with).fill(index, rows);
   }
 
-  /// Requires that rows have values where they must, and meet the table's conditions.
+  /// Checks rows against the table's domain, `NOT NULL`, `CHECK` and partition constraints.
   public void requireValid(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writer(table).check(rows);
@@ -434,22 +439,22 @@ public final class Changes {
     }
   }
 
-  /// Writes rows of a table that has become another one, under keys that nothing is under yet. Its
-  /// conditions and foreign keys are left alone.
+  /// Writes the rows of a rewritten table into its new, empty storage. Row constraints and foreign
+  /// keys are not checked.
   public void rewrite(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writer(table).rewrite(rows);
     }
   }
 
-  /// Notes that rows must meet a foreign key when the statement ends.
+  /// Schedules a foreign key check of rows for the end of the statement.
   void checkForeignKey(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
     foreignKeys.validate(table, key, rows);
   }
 
-  /// Replaces rows.
+  /// Updates rows.
   ///
-  /// @param before with their stored values
+  /// @param before the old rows, with their stored values
   void update(TableDescriptor table, Batch before, Batch after) {
     if (before.size() > 0) {
       tables.router().requireAccepted(table, after, context());
@@ -486,14 +491,14 @@ public final class Changes {
     }
   }
 
-  /// Schedules the checks and actions of the foreign keys that name a table.
+  /// Schedules the checks and actions of the foreign keys that reference a table.
   ///
-  /// @param after null if the rows are gone
+  /// @param after null if the rows were deleted
   void referencedChanged(TableDescriptor table, Batch before, @Nullable Batch after) {
     if (catalog.get().referring(table.id()).isEmpty() || asReplica()) {
       return;
     }
-    // Not at once: the statement may have read rows that this changes, and be yet to write them.
+    // The actions must wait: they may modify rows that the statement has read but not yet written.
     Supplier<Batch> old = retain(table, before);
     Supplier<Batch> changed = after == null ? null : retain(table, after);
     now.consequences.add(() ->
@@ -501,9 +506,9 @@ public final class Changes {
             foreignKeys.parentsWent(table, old.get(), changed == null ? null : changed.get())));
   }
 
-  /// Removes rows.
+  /// Deletes rows.
   ///
-  /// @param rows with their stored values
+  /// @param rows the rows with their stored values
   void delete(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       remove(table, rows);
@@ -511,7 +516,8 @@ public final class Changes {
     }
   }
 
-  /// Removes rows that move to another partition. Foreign keys to them are left to the caller.
+  /// Deletes rows that move to another partition. The caller handles foreign keys that reference
+  /// them.
   void moveOut(TableDescriptor table, Batch rows) {
     remove(table, rows);
     moved.record(
@@ -525,8 +531,9 @@ public final class Changes {
     count(table, Counter.DELETED, rows);
   }
 
-  /// Has a foreign key change rows as their table's owner, whose code its defaults, checks and
-  /// trigger conditions are. A table without a recorded owner lends its expressions no privileges.
+  /// Runs a foreign key action as the table's owner, because the table's defaults, checks and
+  /// trigger conditions are the owner's code. If the table has no recorded owner, its expressions
+  /// gain no privileges.
   void asOwnerOf(TableDescriptor table, Runnable change) {
     EvaluationContext own = context();
     SessionContext session = own.session();
@@ -575,26 +582,29 @@ public final class Changes {
     return CompiledExpression.value(value, context());
   }
 
-  /// Returns the keys of an index for rows; null where a row has no entry.
+  /// Returns each row's key in an index; null for a row that has no entry.
   public List<byte @Nullable []> keys(TableDescriptor table, int index, Batch rows) {
     return table.partitioned() && index == IndexDescriptor.PRIMARY
         ? new PartitionedWrites(this, table).primaryKeys(rows)
         : writer(table).keys(index, rows);
   }
 
-  /// The same of a unique index, null also where NULLs keep a row from conflicting with any.
+  /// As {@link #keys}, for a unique index. A key is also null if NULLs prevent its row from
+  /// conflicting with others.
   public List<byte @Nullable []> uniqueKeys(TableDescriptor table, int index, Batch rows) {
     return writer(table).uniqueKeys(index, rows);
   }
 
-  /// Returns the values of entries as they are by now; null for what is absent.
+  /// Returns the current values of index entries, including buffered writes; null for an absent
+  /// entry.
   public List<byte @Nullable []> entries(List<byte[]> keys) {
     return writes.get(keys);
   }
 
-  /// Returns the rows of entries that are there, in their order, with their stored values.
+  /// Returns the rows that existing index entries point to, in the order of the keys and with their
+  /// stored values.
   ///
-  /// @param keys of entries of a unique index
+  /// @param keys keys of a unique index
   public Batch rowsAt(TableDescriptor table, int index, List<byte[]> keys, EvaluationContext with) {
     TableLayout layout = layouts.apply(table.id());
     RelationDescriptor relation = stored(table);
@@ -612,7 +622,8 @@ public final class Changes {
     return Batches.concat(Gathered.from(rows, Long.MAX_VALUE, with.room()), relation.outputs());
   }
 
-  /// Returns the statement's writer of a table, another one if the table has changed since.
+  /// Returns the statement's writer for a table. A new writer is created if the table's layout has
+  /// changed.
   private TableWriter writer(TableDescriptor table) {
     TableLayout layout = layouts.apply(table.id());
     touched.putIfAbsent(table.id(), 0L);
@@ -625,7 +636,7 @@ public final class Changes {
                     : new TableWriter(writes, displaced, layout, schemaOf(table), context())));
   }
 
-  /// Returns a table with the stored values of its rows as one column more.
+  /// Returns the table as a relation with one extra column, which holds each row's stored value.
   public RelationDescriptor stored(TableDescriptor table) {
     return table.relation(schemaOf(table)).withStoredValues();
   }
@@ -650,7 +661,8 @@ public final class Changes {
     return tables;
   }
 
-  /// Returns whether the statement under way pays no heed to foreign keys and triggers.
+  /// Returns whether the session's replication role is `replica`, which disables foreign keys and
+  /// triggers.
   public boolean asReplica() {
     return ReplicationRole.isReplica(context().session());
   }
@@ -659,9 +671,10 @@ public final class Changes {
     return isolation;
   }
 
-  /// Under READ COMMITTED what is read from here on is what is committed by now: also the children
-  /// of those for whose parent the statement has waited. Nothing that was read before may still be
-  /// written, for a write is checked against the snapshot of its time.
+  /// Takes a new snapshot under `READ COMMITTED`. Later reads then also see child rows of the
+  /// transactions that the statement waited for on a parent's lock. The caller must not write
+  /// anything that it read earlier, because a write is validated against the snapshot that is
+  /// current when it is made.
   void seeLatest() {
     if (isolation == Isolation.READ_COMMITTED) {
       transaction.newSnapshot();

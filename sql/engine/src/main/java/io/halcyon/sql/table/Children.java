@@ -21,9 +21,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Finds the rows that refer to parents. Owned by the session's thread.
+/// Finds the child rows that reference given parent keys through a foreign key. Owned by the
+/// session's thread.
 final class Children {
-  /// For so many parents those who refer to them are looked for at once.
+  /// The maximum number of parent keys that one scan looks up.
   private static final int TOGETHER_MAX = 1_000;
 
   private final Changes changes;
@@ -32,8 +33,8 @@ final class Children {
     this.changes = changes;
   }
 
-  /// Returns checks in groups of which one search finds the rows that refer to any of the parents:
-  /// those of one constraint, if their values differ in but one column.
+  /// Groups checks so that one scan finds the child rows of a whole group. The checks of one
+  /// constraint are grouped if their values differ in at most one column.
   static List<List<Check>> together(List<Check> checks) {
     Map<Integer, List<Check>> byKey = new LinkedHashMap<>();
     checks.forEach(
@@ -68,13 +69,14 @@ final class Children {
     return values;
   }
 
-  /// Returns the rows that refer to parents, with their stored values.
+  /// Returns the referencing rows, with their stored values.
   ///
-  /// @param checks as of {@link #together}
+  /// @param checks one group from {@link #together}
   List<Supplier<Batch>> of(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     TableAccess all = TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE);
-    // Else a later snapshot could show entries that others have made for a child which is gone.
+    // Without the lock, a later snapshot could show index entries that another transaction wrote
+    // for a deleted child.
     TableAccess.RowLock lock = TableAccess.RowLock.CHANGE;
     return read(
         new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock),
@@ -97,9 +99,9 @@ final class Children {
     return all;
   }
 
-  /// Returns whether any rows refer to parents.
+  /// Returns whether any row references the parent keys.
   ///
-  /// @param checks as of {@link #together}
+  /// @param checks one group from {@link #together}
   boolean any(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     List<BoundExpression> referring = referring(checks, relation);
@@ -107,8 +109,8 @@ final class Children {
         new TableAccess(relation, List.of(), referring, 1, null), rows -> rows.next() != null);
   }
 
-  /// Reads children. That no others come before the commit is validated whatever the isolation: one
-  /// may be younger than the snapshot, and who inserts one does not always lock its parent.
+  /// Reads child rows. The commit validates this read at every isolation level, because a child may
+  /// be newer than the snapshot and its inserter does not always lock the parent.
   private <R> R read(TableAccess access, Function<BatchSource, R> reader) {
     AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
     boolean validated = changes.transaction().validateReads(true);
@@ -119,7 +121,7 @@ final class Children {
     }
   }
 
-  /// Returns the conditions that rows meet which refer to parents.
+  /// Returns the predicates that select the referencing rows.
   private static List<BoundExpression> referring(List<Check> checks, RelationDescriptor relation) {
     TableDescriptor child = checks.getFirst().child();
     List<BoundExpression> conditions = new ArrayList<>();

@@ -11,13 +11,13 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Objects;
 
-/// Conditions that nobody has written, for the searches that constraints make. Stateless.
+/// Builds the predicates for the lookups that constraints perform. Stateless.
 final class ColumnConditions {
   private static final Position NOWHERE = new Position(0);
 
   private ColumnConditions() {}
 
-  /// Returns the condition that a column has one of some values.
+  /// Returns the predicate `column = ANY (values)`.
   static BoundExpression among(RelationDescriptor relation, int ordinal, Object[] values) {
     RelationDescriptor.Column column = relation.columns().get(ordinal);
     SqlType type = column.type();
@@ -30,7 +30,7 @@ final class ColumnConditions {
     return BoundExpression.QuantifiedArray.among(left, function, type, values);
   }
 
-  /// Returns the type for which the `=` is declared that compares values of one that keys can have.
+  /// Returns the declared operand type of the `=` operator for a key column's type.
   private static SqlType declared(SqlType type) {
     return switch (type.kind()) {
       case ENUM -> Types.ANYENUM;

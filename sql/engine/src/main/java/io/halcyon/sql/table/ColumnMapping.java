@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Translates rows and expressions between a partitioned table and one of its descendants, whose
-/// columns may be in another order. Columns past a table's width, such as the stored value, stay
-/// behind the others. Immutable.
+/// columns may be in another order. Extra columns beyond a table's width, such as the stored value,
+/// remain at the end. Immutable.
 public final class ColumnMapping {
   private static final int ABSENT = -1;
 
@@ -71,7 +71,7 @@ public final class ColumnMapping {
     return ordinal(ordinal) != ABSENT;
   }
 
-  /// Returns where one of the table's columns is in the partition.
+  /// Returns the partition's ordinal for one of the table's columns.
   public int ordinal(int ordinal) {
     return ordinal < down.length ? down[ordinal] : ordinal - down.length + up.length;
   }
@@ -87,12 +87,12 @@ public final class ColumnMapping {
     return Vector.repeat(table.columns().get(ordinal).sqlType().carrier(), constant(ordinal), rows);
   }
 
-  /// Returns rows of the partition as the table's.
+  /// Converts rows of the partition to the table's column layout.
   public Batch toTable(Batch rows) {
     return rearranged(rows, down, up.length, ordinal -> constants(ordinal, rows.size()));
   }
 
-  /// Returns rows of the table as the partition's.
+  /// Converts rows of the table to the partition's column layout.
   Batch toPartition(Batch rows) {
     return rearranged(
         rows,
@@ -102,7 +102,7 @@ public final class ColumnMapping {
             Vector.repeat(partition.columns().get(ordinal).sqlType().carrier(), null, rows.size()));
   }
 
-  /// Returns an expression over the table's rows as one over the partition's.
+  /// Rewrites an expression over the table's columns to use the partition's columns.
   public BoundExpression toPartition(BoundExpression expression) {
     return mapped(expression, Integer.MAX_VALUE, 0);
   }
@@ -118,7 +118,7 @@ public final class ColumnMapping {
         access.lock());
   }
 
-  /// Translates an expression of `ON CONFLICT`, which is over a row, its stored value and
+  /// Translates an `ON CONFLICT` expression, whose input is the existing row, its stored value and
   /// `excluded`.
   public BoundExpression ofConflict(BoundExpression expression) {
     return mapped(expression, down.length + 1, up.length + 1);
@@ -134,8 +134,8 @@ public final class ColumnMapping {
     return new Batch(rows.size(), columns);
   }
 
-  /// @param second where a second row begins among the input's columns
-  /// @param mappedSecond where it begins afterwards
+  /// @param second the input ordinal at which a second row begins
+  /// @param mappedSecond the same position after the translation
   private BoundExpression mapped(BoundExpression expression, int second, int mappedSecond) {
     Set<Integer> read = new HashSet<>();
     BoundTrees.addColumns(expression, read);

@@ -10,18 +10,18 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.StorageTransaction;
 
-/// What statements that change the schema or roles need of their transaction. Owned by the
-/// session's thread.
+/// The view of a transaction that DDL and role statements use. Owned by the session's thread.
 public interface DdlTransaction {
   StorageTransaction storage();
 
-  /// Returns the catalog as it is changed here. After a change, call {@link #catalogChanged}.
+  /// Returns the transaction's editable catalog. Call {@link #catalogChanged} after each edit.
   CatalogEdit edit();
 
-  /// The catalog was changed: layouts are made anew. Temporary tables cost it no claims.
+  /// Rebuilds the table layouts after a catalog edit. Also releases the transaction's shared
+  /// metadata locks, unless only temporary objects have changed.
   void catalogChanged();
 
-  /// Returns where the ids of new objects come from.
+  /// Returns the allocator of object ids.
   ObjectIds ids();
 
   CatalogSnapshot snapshot();
@@ -37,17 +37,17 @@ public interface DdlTransaction {
   /// Returns the session's temporary tables.
   Temporary temporary();
 
-  /// Keeps account of a session's temporary tables.
+  /// Tracks a session's temporary tables.
   interface Temporary {
-    /// Returns the number for the keys of another one.
+    /// Allocates the storage id for a new temporary table.
     int nextNumber();
 
-    /// Their definitions now take so many bytes as they would be stored.
+    /// Accounts for the total encoded size of the temporary tables' definitions.
     ///
-    /// @throws SqlError 53200 if there is no room for them
+    /// @throws SqlError 53200 if the definitions do not fit in memory
     void defined(long bytes);
 
-    /// Says what becomes of a table when a transaction commits.
+    /// Sets a table's `ON COMMIT` action.
     void atCommit(TableDescriptor table, OnCommit what);
   }
 }

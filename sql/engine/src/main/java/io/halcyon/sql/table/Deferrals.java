@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Which constraints wait for the commit in one transaction, and what is left to do for them: what
-/// `SET CONSTRAINTS` has said and rows have come to, and savepoints take back
-/// (docs/internals/sql-execution.md#constraints). Foreign keys remember their own checks. Owned by
-/// the session's thread.
+/// The deferred constraints of one transaction: the modes from `SET CONSTRAINTS`, and the pending
+/// checks and trigger calls. A rollback to a savepoint restores both
+/// (docs/internals/sql-execution.md#constraints). Foreign keys track their own pending checks.
+/// Owned by the session's thread.
 public final class Deferrals implements AutoCloseable {
-  /// What it takes to remember anything.
+  /// The fixed memory overhead of one pending action.
   static final int DUE_BYTES = 192;
 
   private final Supplier<MemoryBudget> budgets;
@@ -30,12 +30,13 @@ public final class Deferrals implements AutoCloseable {
   private State now = new State(null, Map.of(), null);
   private @Nullable MemoryBudget memory;
 
-  /// What is to be done for a constraint of a table.
+  /// A pending check or trigger call for a constraint of a table.
   ///
-  /// @param bytes of the values that the work keeps
+  /// @param bytes the size of the values that `work` retains
   record Due(Deferrable constraint, int table, long bytes, Runnable work) {}
 
-  /// A list that savepoints share, the last first. Not a record: those compare by recursion.
+  /// A node of a persistent list that savepoints share, newest first. It is not a record, because a
+  /// record's `equals` would recurse.
   private static final class Waiting {
     private final Due due;
     private final @Nullable Waiting earlier;
@@ -46,17 +47,17 @@ public final class Deferrals implements AutoCloseable {
     }
   }
 
-  /// @param all what was said of all constraints; null if nothing was
-  /// @param single what was said of one after that, by its id
+  /// @param all the mode from `SET CONSTRAINTS ALL`; null if none was set
+  /// @param single the modes that were set for single constraints after that, by constraint id
   private record State(
       @Nullable Boolean all, Map<Integer, Boolean> single, @Nullable Waiting last) {}
 
-  /// @param budgets is asked once anything waits
+  /// @param budgets supplies the memory budget when it is first needed
   public Deferrals(Supplier<MemoryBudget> budgets) {
     this.budgets = budgets;
   }
 
-  /// Returns whether a constraint waits for the commit.
+  /// Returns whether a constraint is currently deferred until commit.
   public boolean deferred(Deferrable constraint) {
     if (!constraint.deferrable()) {
       return false;
@@ -65,7 +66,7 @@ public final class Deferrals implements AutoCloseable {
     return said == null ? constraint.initiallyDeferred() : said;
   }
 
-  /// @param constraints their ids; null for all
+  /// @param constraints the constraint ids; null for all constraints
   void set(@Nullable Collection<Integer> constraints, boolean deferred) {
     if (constraints == null) {
       now = new State(deferred, Map.of(), now.last());
@@ -76,10 +77,10 @@ public final class Deferrals implements AutoCloseable {
     now = new State(now.all(), Map.copyOf(single), now.last());
   }
 
-  /// Does something now, or keeps it if its constraint waits. Its memory counts until the
-  /// transaction ends.
+  /// Runs an action now, or queues it if its constraint is deferred. A queued action's memory stays
+  /// reserved until the transaction ends.
   ///
-  /// @throws SqlError 53200 if there is no room for it
+  /// @throws SqlError 53200 if the memory cannot be reserved
   void runOrKeep(Due due) {
     if (!deferred(due.constraint())) {
       due.work().run();
@@ -90,7 +91,7 @@ public final class Deferrals implements AutoCloseable {
     keep(due);
   }
 
-  /// Returns the transaction's budget for work that waits.
+  /// Returns the transaction's memory budget for deferred work.
   MemoryBudget memory() {
     if (memory == null) {
       memory = budgets.get();
@@ -102,14 +103,15 @@ public final class Deferrals implements AutoCloseable {
     now = new State(now.all(), now.single(), new Waiting(due, now.last()));
   }
 
-  /// Returns whether anything waits.
+  /// Returns whether any action is pending.
   public boolean any() {
     return now.last() != null;
   }
 
-  /// Does in its order what waits no more, also if it comes to be meanwhile.
+  /// Runs, in order, the pending actions that are no longer deferred, including those that are
+  /// added while it runs.
   ///
-  /// @param committing whether that is all of it
+  /// @param committing whether to run all actions, deferred or not
   void run(boolean committing) {
     while (true) {
       Map<Boolean, List<Due>> stays =
@@ -133,9 +135,10 @@ public final class Deferrals implements AutoCloseable {
     return all.reversed();
   }
 
-  /// Requires that a change of the schema has left alone the rows that anything waits for.
+  /// Checks that DDL has not altered the storage, columns or indexes of a table that has pending
+  /// actions.
   ///
-  /// @param command for the error
+  /// @param command the command name for the error message
   /// @throws SqlError 55006
   public void requireUnaffected(CatalogSnapshot before, CatalogSnapshot after, String command) {
     for (int id : waiting().stream().map(Due::table).distinct().toList()) {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to a transaction as it is.
+/// Writes index entries directly to a transaction, without buffering.
 ///
-/// @param taken is told the keys of unique indexes that are about to be written
+/// @param taken receives the keys of unique indexes that are about to be written
 record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken)
     implements EntryWrites {
   @Override

@@ -20,34 +20,34 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of deferrable unique indexes whose key another row had when they were written
-/// (docs/internals/sql-execution.md#constraints). For the time being they lie under their *own*
-/// key, which has the primary key behind the unique one. When their constraint is checked they move
-/// to the *shared* key, or the transaction fails: what is committed is like any unique index. Owned
-/// by the session's thread.
+/// Tracks entries of deferrable unique indexes that duplicated another row's key when they were
+/// written (docs/internals/sql-execution.md#constraints). Such a *displaced* entry is stored
+/// temporarily under its *own* key, which is the unique key followed by the primary key. When the
+/// constraint is checked, the entry moves to the *shared* key or the transaction fails. Committed
+/// data therefore looks like that of any unique index. Owned by the session's thread.
 final class DisplacedEntries {
-  /// What an entry takes besides its keys and values.
+  /// The memory overhead of an entry, excluding its keys and values.
   private static final int ENTRY_BYTES = 128;
 
   private final EntryWrites writes;
   private final Consumer<Deferrals.Due> later;
   private final IntConsumer moving;
-  // Own keys that were ever written. Only the transaction knows which still are: there are
-  // savepoints.
+  // All own keys that were ever written. A rollback to a savepoint may have removed some, so only a
+  // read shows which still exist.
   private final Set<Bytes> used = new HashSet<>(0);
 
-  /// @param values that are to be unique
+  /// @param values the values of the unique columns
   private record Entry(Places places, @Nullable Object[] values) {}
 
-  /// @param later takes the checks
-  /// @param moving is told the table before entries are moved
+  /// @param later receives the deferred checks
+  /// @param moving receives the table id before entries are moved
   DisplacedEntries(EntryWrites writes, Consumer<Deferrals.Due> later, IntConsumer moving) {
     this.writes = writes;
     this.later = later;
     this.moving = moving;
   }
 
-  /// Returns the keys that the entries of rows have.
+  /// Returns the key, shared or own, under which each row's entry is currently stored.
   List<byte @Nullable []> located(List<Places> rows) {
     List<byte @Nullable []> keys = new ArrayList<>(Lists.map(rows, Places::shared));
     List<Integer> doubtful =
@@ -64,9 +64,9 @@ final class DisplacedEntries {
     return keys;
   }
 
-  /// Returns for each row the key that it has, if its entry stays there; else null.
+  /// Returns each row's current key if the update leaves its entry in place, and null otherwise.
   ///
-  /// @param old the keys that were {@link #located} for the rows as they were
+  /// @param old the result of {@link #located} for the old rows
   static List<byte @Nullable []> staying(List<Places> rows, List<byte @Nullable []> old) {
     List<byte @Nullable []> keys = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
@@ -79,12 +79,11 @@ final class DisplacedEntries {
     return keys;
   }
 
-  /// Finds keys for the entries that have none; those that rows have given up must be removed by
-  /// now.
+  /// Assigns keys to the entries that have none. The rows' old entries must already be deleted.
   ///
-  /// @param keys gets them in the place of its nulls
-  /// @param values returns a row's that are to be unique
-  /// @param duplicate makes the error for such values
+  /// @param keys its nulls are replaced with the assigned keys
+  /// @param values returns the values of a row's unique columns
+  /// @param duplicate creates the unique violation for such values
   void place(
       EntryLayout index,
       List<Places> rows,
@@ -117,7 +116,7 @@ final class DisplacedEntries {
     }
   }
 
-  /// Moves those that are still displaced.
+  /// Moves the entries that are still displaced to their shared keys.
   private void settle(
       int table, List<Entry> entries, Function<@Nullable Object[], SqlError> duplicate) {
     moving.accept(table);

@@ -27,20 +27,21 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The entries that a {@link RowWork} makes, under numbers that no committed catalog leads to:
-/// loads them, and keeps them in step with rows that others change meanwhile (docs/adr/0050).
+/// Builds the shadow table or shadow indexes of a {@link RowWork}, under storage ids that no
+/// committed catalog references. It bulk-loads the entries, and then applies the row changes of
+/// concurrent transactions to them (docs/adr/0050).
 ///
-/// Which entries a row had is found by working on its old version again. Where that would give
-/// other values (`nextval()`, a hidden key), a *ledger* has them: `ledger's number | the rest of
-/// the row's key`, with the keys of its entries. Owned by one thread.
+/// A changed row's old entries are found by recomputing them from its old version. If that could
+/// give other values (`nextval()`, a hidden key), a *ledger* maps `ledger's storage id | the rest
+/// of the row's key` to the keys of the row's entries. Owned by one thread.
 public final class Draft implements AutoCloseable {
-  /// So many keys are taken care of in one transaction.
+  /// The number of keys that one transaction processes.
   private static final int KEYS_AT_ONCE = 500;
 
-  /// The same if their rows may have thousands of entries each.
+  /// The same with an inverted index, where a row may have thousands of entries.
   private static final int KEYS_WITH_TERMS_AT_ONCE = 32;
 
-  /// A transaction on keys of its own loses only with a shard's leader.
+  /// No other transaction writes these keys, so only a leader change forces a retry.
   private static final int TRIES = 5;
 
   private final Storage storage;
@@ -54,15 +55,16 @@ public final class Draft implements AutoCloseable {
   private final boolean hasLedger;
   private final int atOnce;
 
-  /// Whether the removal of an entry may still be an intent, which a load would not heed.
+  /// Whether the deletion of an entry may still be an unresolved intent, which a bulk load would
+  /// ignore.
   private boolean unsettled;
 
   private record Entry(Bytes key, Bytes value) {}
 
-  /// @param numbers as many as the work needs
-  /// @param bytesMax what may be kept in memory
-  /// @param notAfter the greatest timestamp at which anything may be written, for now
-  /// @param working called now and then; may throw
+  /// @param numbers the storage ids, as many as the backfill needs
+  /// @param bytesMax the memory limit
+  /// @param notAfter supplies the current upper limit for write timestamps
+  /// @param working called periodically; may throw
   public Draft(
       Storage storage,
       RowWorker worker,
@@ -88,9 +90,10 @@ public final class Draft implements AutoCloseable {
     this.hasLedger = rewrite != null && !rewrite.repeatable();
   }
 
-  /// Takes the rows of a range, none of which it has had, and returns how many there were.
+  /// Loads the rows of a range and returns their number. None of the rows may have been loaded
+  /// before.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if one of them may not be there
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public long add(KeyRange range, StorageTransaction snapshot) {
     settle();
     long[] count = {0};
@@ -106,7 +109,8 @@ public final class Draft implements AutoCloseable {
     return count[0];
   }
 
-  /// Only in a unique index can the key of a new row be one that was removed.
+  /// Waits until earlier deletions are resolved. Only in a unique index can a new row reuse a
+  /// deleted key.
   private void settle() {
     for (int number : unsettled ? built : List.<Integer>of()) {
       EntryLayout index = worker.target().indexNumbered(number).entries();
@@ -144,7 +148,7 @@ public final class Draft implements AutoCloseable {
     return key;
   }
 
-  /// Returns the entries of rows by the keys that these had.
+  /// Returns the new entries of each row, by the row's old primary key.
   private Map<Bytes, List<Entry>> entries(Batch rows, Batch made) {
     List<List<Entry>> byRow =
         Stream.<List<Entry>>generate(ArrayList::new).limit(rows.size()).toList();
@@ -161,7 +165,8 @@ public final class Draft implements AutoCloseable {
     return entries;
   }
 
-  /// Pieces are told by their keys, and given without their bytes.
+  /// The pieces of out-of-line values are identified by their keys, so they are listed without
+  /// their bytes.
   private static void addEntries(
       EntryLayout index, byte[] key, @Nullable Object[] row, List<Entry> to) {
     ValuesApart.Split stored = index.apart().split(key, index.value(row, null));
@@ -173,11 +178,11 @@ public final class Draft implements AutoCloseable {
     }
   }
 
-  /// Makes the entries those of the rows at `to`, if they are those of the rows at `from`.
+  /// Advances the entries from the rows at timestamp `from` to the rows at timestamp `to`.
   ///
-  /// @param done the rows that it has had
-  /// @param changed keys of all watched rows that have changed in between, and perhaps of others
-  /// @throws io.halcyon.sql.error.SqlError if a row may not be there
+  /// @param done the range of rows that has been loaded
+  /// @param changed the keys of all watched rows that changed in between; may contain other keys
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void move(KeyRange done, List<byte[]> changed, long from, long to) {
     if (changed.isEmpty()) {
       return;
@@ -187,7 +192,7 @@ public final class Draft implements AutoCloseable {
       StorageTransaction after = storage.beginAt(to);
       try {
         inParts(changed, part -> worker.requireParentsKept(part, before, after));
-        // All that go, first: a unique value may have passed from one row to another.
+        // All deletions come first, because a unique value may have moved from one row to another.
         List<byte[]> coming = new ArrayList<>();
         inParts(
             changed.stream().filter(done::contains).toList(),
@@ -212,7 +217,8 @@ public final class Draft implements AutoCloseable {
         rows -> write(rows, worker.checked(rows, snapshot), writer, writes));
   }
 
-  /// Removes the entries of those of some rows that need others, and returns these rows.
+  /// Deletes the entries of the rows whose entries have changed, and returns the rows that need new
+  /// entries.
   private List<byte[]> removeStale(
       List<byte[]> rows, StorageTransaction before, StorageTransaction after) {
     Map<Bytes, List<Entry>> old = new HashMap<>();
@@ -239,7 +245,7 @@ public final class Draft implements AutoCloseable {
     return coming;
   }
 
-  /// Removes the entries of rows, and returns them all.
+  /// Deletes the entries that the ledger lists for the rows, and returns all the rows.
   private List<byte[]> removeByLedger(List<byte[]> rows) {
     List<byte[]> lines = rows.stream().map(this::inLedger).toList();
     List<byte @Nullable []> found = storage.look(now -> now.get(lines));
@@ -264,11 +270,12 @@ public final class Draft implements AutoCloseable {
     }
   }
 
-  /// Makes it again what it was at a timestamp; whoever has written since cannot any more. No
-  /// record of what that one has done is needed: the shards' own history tells.
+  /// Restores the shadow storage to its state at a timestamp. The earlier writer must no longer be
+  /// able to write. No undo log is needed, because the shards' MVCC history shows what was written.
   ///
-  /// @param now tells a timestamp above all that is acknowledged
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that is too long ago
+  /// @param now supplies a timestamp above all acknowledged writes
+  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that history is no
+  ///     longer available
   public void rollBack(long to, LongSupplier now) {
     load.writes().forget();
     if (numbers.isEmpty()) {
@@ -276,7 +283,7 @@ public final class Draft implements AutoCloseable {
     }
     List<byte[]> prefixes = numbers.stream().map(StorageNumbers::prefix).toList();
     for (byte[] prefix : prefixes) {
-      // A read waits for loads that are under way, of which a watch would not tell.
+      // A read waits for in-flight bulk loads, which a watch would not report.
       KeyRange all = KeyRange.of(prefix);
       var _ =
           storage.look(look ->
@@ -290,7 +297,7 @@ public final class Draft implements AutoCloseable {
         inParts(round.keys(), keys -> restore(keys, to));
         at = round.upTo();
       }
-      // Until this work's own intents are resolved.
+      // Waits until the intents of the restoring transactions are resolved.
       for (long until = now.getAsLong(); at < until; ) {
         at = written.next(until, working).upTo();
       }
@@ -313,7 +320,7 @@ public final class Draft implements AutoCloseable {
     }
   }
 
-  /// Wide rows may be too many bytes for one transaction.
+  /// Splits the keys in half and retries if wide rows make a transaction too large.
   private static void inHalves(List<byte[]> keys, Consumer<List<byte[]>> task) {
     try {
       task.accept(keys);

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// Drops entries of an index before their rows are read, by those conditions for which the entries
-/// have all columns: MySQL's "index condition pushdown". Owned by one thread.
+/// Filters index entries before their rows are fetched, using the predicates whose columns are all
+/// in the index. MySQL calls this index condition pushdown. Owned by one thread.
 final class EntrySieve {
 
   private final EntryLayout index;
@@ -27,7 +27,7 @@ final class EntrySieve {
   private final Set<Integer> columns = new HashSet<>();
   private final List<CompiledExpression> conditions = new ArrayList<>();
 
-  /// @param unbounded the conditions of an access that the keys which are read may not meet
+  /// @param unbounded the predicates that the scan's key ranges do not enforce
   EntrySieve(
       EntryLayout index, List<BoundExpression> unbounded, int width, EvaluationContext context) {
     this.index = index;
@@ -44,12 +44,12 @@ final class EntrySieve {
     }
   }
 
-  /// Returns how many of the conditions it checks.
+  /// Returns the number of predicates that are checked on entries.
   int size() {
     return conditions.size();
   }
 
-  /// Returns those entries of a page, if any, whose rows may meet the conditions.
+  /// Returns the entries of a page whose rows may satisfy the predicates. The result may be empty.
   Page pass(Page page, RowDecoder decoder) {
     if (conditions.isEmpty()) {
       return page;

@@ -18,18 +18,18 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the entries of ranges of keys, a page at a time: points, or short ranges, many at once,
-/// and long ones one after the other. Pages grow, so that who takes little has read little. Owned
-/// by one thread.
+/// Reads the index entries in a list of key ranges, a page at a time. Points and short ranges are
+/// batched into one request; long ranges are read one after another. Pages start small and grow, so
+/// a consumer that stops early causes few reads. Owned by one thread.
 final class EntrySource {
   private static final int FIRST_PAGE = 128;
 
-  /// A range that has had so many rows is long.
+  /// A range counts as long once it has returned this many rows.
   static final int LONG_ROWS = 600;
 
-  /// Entries. Those of one range are in the order of their keys or against it.
+  /// A page of entries. The entries of one range are in ascending or descending key order.
   ///
-  /// @param lock how they are locked; null if they are not
+  /// @param lock the lock that was taken on the entries; null if none
   record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {
     long bytes() {
       long bytes = 0;
@@ -45,7 +45,7 @@ final class EntrySource {
           : new Page(keys.subList(0, count), values.subList(0, count), lock);
     }
 
-    /// Returns what comes after so many entries; null if nothing does.
+    /// Returns the entries after the first `count`; null if there are none.
     @Nullable Page after(int count) {
       return count == keys.size()
           ? null
@@ -53,11 +53,11 @@ final class EntrySource {
     }
   }
 
-  /// How ranges are read.
+  /// Options for reading ranges.
   ///
-  /// @param reverse whether from their ends
-  /// @param rowsMax how many entries are expected to be taken
-  /// @param rowsEach the first so many of each range are wanted; more may come
+  /// @param reverse whether to scan backwards
+  /// @param rowsMax how many entries the consumer is expected to take
+  /// @param rowsEach how many leading entries of each range are needed; more may be returned
   record Manner(boolean reverse, long rowsMax, int rowsEach) {
     static final Manner ALL = new Manner(false, Long.MAX_VALUE, Integer.MAX_VALUE);
   }
@@ -71,17 +71,18 @@ final class EntrySource {
   private @Nullable RowHint hint;
   private int pageRows;
   private int pointsMax = Batch.ROWS;
-  // Of the first of those that are left.
+  // The number of rows read from the first remaining range.
   private int rangeRows;
-  // Just behind the first key of that one's last page, if this was of it alone.
+  // The key just after the first key of that range's last page, if the page covered only that
+  // range.
   private byte @Nullable [] lastPage;
-  // Of all ranges.
+  // The number of rows read from all ranges.
   private long rows;
   private long finished;
 
-  /// @param ranges in the order in which they are read
-  /// @param lock how points are locked when they are read, so that it is their newest versions that
-  ///   are; null if they are not
+  /// @param ranges the ranges, in reading order
+  /// @param lock the lock to take on points as they are read, which returns their newest versions;
+  ///     null for none
   EntrySource(
       StorageTransaction transaction,
       List<KeyRange> ranges,
@@ -91,12 +92,12 @@ final class EntrySource {
     this.left = new ArrayDeque<>(ranges);
     this.manner = manner;
     this.lock = lock;
-    // Who names many values will take the rows of all of them.
+    // A query that lists many values is likely to consume the rows of all of them.
     int first = ranges.size() < FIRST_PAGE ? FIRST_PAGE : Batch.ROWS;
     this.pageRows = (int) Math.min(manner.rowsMax(), first);
   }
 
-  /// Returns the source of the rows that an inverted index leads to, in the order of their keys.
+  /// Returns a source of the rows that an inverted index search finds, in primary key order.
   static EntrySource of(StorageTransaction transaction, Postings postings, long rowsMax) {
     EntrySource rows =
         new EntrySource(
@@ -105,13 +106,14 @@ final class EntrySource {
     return rows;
   }
 
-  /// Makes it read points without the commit checking them.
+  /// Makes this source read points without adding them to the read set that the commit validates.
   EntrySource peeking() {
     peeks = true;
     return this;
   }
 
-  /// Says which rows will be read for each page from now on; null if that is not known.
+  /// Sets the hint about the table rows that will be fetched for later pages; null if they are
+  /// unknown.
   void hint(@Nullable RowHint wanted) {
     hint = wanted;
   }
@@ -124,7 +126,7 @@ final class EntrySource {
     return !left.isEmpty();
   }
 
-  /// Returns more entries, at least one; null when there are no more.
+  /// Returns the next non-empty page; null at the end.
   @Nullable Page next() {
     while (hasMore()) {
       Page page = left.getFirst().end() == null ? points() : ranges();
@@ -135,14 +137,15 @@ final class EntrySource {
     return null;
   }
 
-  /// Returns what has not been read yet of a range that has turned out to be long, up to where the
-  /// transaction has written; null if there is no such stretch, which shards could read.
+  /// Returns the unread part of a long range, up to the transaction's first own write in it. Shards
+  /// can evaluate that part. Returns null if there is no such part.
   @Nullable KeyRange longRest() {
     if (rangeRows < LONG_ROWS || manner.reverse() || left.isEmpty()) {
       return null;
     }
     KeyRange rest = left.getFirst();
-    // After a write in the last page the next one is probably near: too near to be worth it.
+    // If the last page contained an own write, the next one is probably too near for pushdown to
+    // pay off.
     byte[] since = lastPage == null ? rest.start() : lastPage;
     byte[] end = transaction.knownToShardsUpTo(since, rest.toBefore());
     return Arrays.compareUnsigned(end, rest.start()) <= 0
@@ -150,8 +153,8 @@ final class EntrySource {
         : new KeyRange(rest.start(), end, rest.part());
   }
 
-  /// Somebody else reads what {@link #longRest} has returned. What is behind that has to turn out
-  /// long anew.
+  /// Skips the range that {@link #longRest} returned, because the caller reads it. The remainder
+  /// must qualify as long again.
   void skip(KeyRange stretch) {
     KeyRange rest = left.removeFirst();
     if (!Arrays.equals(stretch.end(), rest.end())) {
@@ -182,7 +185,7 @@ final class EntrySource {
     return new Page(keys, values, lock);
   }
 
-  /// Returns the values of the first of some keys, of one at least: of as many as can be held.
+  /// Returns the values of as many leading keys as fit in memory, and of at least one.
   List<byte @Nullable []> readFirst(List<byte[]> keys, @Nullable RowLock locking) {
     return readFirst(keys, locking, null);
   }
@@ -205,7 +208,8 @@ final class EntrySource {
     }
   }
 
-  /// Returns the values of keys, null where there is none: the newest ones, if they are locked.
+  /// Returns the values of keys, with null for an absent key. A locking read returns the newest
+  /// versions.
   static List<byte @Nullable []> read(
       StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
     return lock == null
@@ -213,7 +217,7 @@ final class EntrySource {
         : transaction.lock(keys, lock.strength(), lock.policy()).values();
   }
 
-  /// The same for rows, of which absent ones are not locked.
+  /// The same for table rows. Absent rows are not locked.
   private List<byte @Nullable []> read(List<byte[]> keys, @Nullable RowLock locking) {
     if (locking != null) {
       return transaction.lock(keys, locking.strength(), locking.policy(), true).values();
@@ -225,13 +229,13 @@ final class EntrySource {
     int count = Math.min(together(), left.size());
     Page page = count == 1 ? range(left.removeFirst()) : ranges(count);
     rows += page.keys().size();
-    // Who asks for more than was expected may want many more.
+    // A consumer that reads more than expected may read much more.
     long expected = rows < manner.rowsMax() ? manner.rowsMax() : Long.MAX_VALUE;
     pageRows = Math.clamp(expected, 1, Math.min(Batch.ROWS, pageRows * 4));
     return page;
   }
 
-  /// Returns how many ranges have about the rows of a page, by those that were read.
+  /// Estimates from the ranges read so far how many ranges fill one page.
   private int together() {
     long expected =
         rows == 0

@@ -30,16 +30,16 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds entries of an exclusion constraint's index that may not both be there, by their keys alone
-/// (docs/internals/sql-execution.md#constraints). Entries that are equal in the parts with `=` are
-/// a *group*, and lie together. If there is one more part, of ranges that may not overlap, only
+/// Finds conflicting entries in the index of an exclusion constraint, using only their keys
+/// (docs/internals/sql-execution.md#constraints). Entries that are equal in the `=` parts form a
+/// *group* and are adjacent. If the only other part is a range that must not overlap, only
 /// neighbours have to be compared.
 ///
-/// What is read is validated at the commit under every isolation, so that of two transactions whose
-/// rows are rivals one loses. Owned by one thread.
+/// The commit validates these reads at every isolation level, so one of two transactions with
+/// conflicting rows gets a serialization failure. Owned by one thread.
 final class ExclusionIndex {
 
-  /// What an entry takes in memory besides its key.
+  /// The memory overhead of an entry, excluding its key.
   private static final int ENTRY_BYTES = 256;
 
   private final StorageTransaction transaction;
@@ -47,23 +47,23 @@ final class ExclusionIndex {
   private final ValueRoom room;
   private final List<Operator> operators;
 
-  /// How many parts make a group.
+  /// The number of leading `=` parts, which define a group.
   private final int equal;
 
-  /// Whether the entries of a group are in the order of where their first other part begins.
+  /// Whether the entries of a group are sorted by the lower bound of their next part.
   private final boolean byStart;
 
-  /// Whether the entries of a group are apart from each other, too.
+  /// Whether the entries of a group are also disjoint.
   private final boolean apart;
 
-  /// How many entries the sweeps under way keep.
+  /// The number of entries that the active sweeps hold in memory.
   private long remembered;
 
-  /// The keys of two entries that may not both be there, in their order.
+  /// The keys of two conflicting entries, in key order.
   record Rivals(byte[] first, byte[] second) {}
 
-  /// @param group the beginning of its key that all of its group have
-  /// @param others the parts that follow: bytes, or ranges where these are needed
+  /// @param group the key prefix that all entries of the group share
+  /// @param others the remaining parts: decoded ranges for range operators, and bytes otherwise
   private record Entry(byte[] key, Bytes group, List<Object> others) {
 
     Range span() {
@@ -84,13 +84,13 @@ final class ExclusionIndex {
             && layout.parts().get(equal).type().kind() == SqlType.Kind.RANGE;
   }
 
-  /// Returns rivals among all entries; null if there are none.
+  /// Returns a conflict among all entries; null if there is none.
   @Nullable Rivals amongAll() {
     Sweep sweep = new Sweep();
     return within(List.of(layout.all()), _ -> sweep);
   }
 
-  /// Returns rivals where the transaction has written some entries; null if there are none.
+  /// Returns a conflict around the entries that the transaction has written; null if there is none.
   @Nullable Rivals at(List<byte[]> keys) {
     List<byte[]> sorted =
         keys.stream().map(Bytes::new).sorted().distinct().map(Bytes::array).toList();
@@ -108,25 +108,27 @@ final class ExclusionIndex {
     return null;
   }
 
-  /// @param last the one before them, which has been looked at
+  /// @param last the preceding entry, which has already been checked
   private @Nullable Rivals at(@Nullable Entry last, List<Entry> own) {
     if (!apart) {
-      // The pages of several ranges are in order only for each of them.
+      // A page of several ranges is ordered only within each range.
       Map<Bytes, Sweep> sweeps = new HashMap<>();
       return within(
           groups(Lists.filter(own, each -> last == null || !last.group().equals(each.group()))),
           group -> sweeps.computeIfAbsent(group, _ -> new Sweep()));
     }
     List<byte @Nullable []> found = transaction.get(Lists.map(own, Entry::key));
-    // One that is gone again may have stood between two rivals when the second was checked.
+    // An entry that was deleted again may have separated two conflicting entries when the second
+    // was checked.
     IntFunction<Cut> reach = i -> found.get(i) == null ? Cut.ABOVE_ALL : own.get(i).span().upper();
     Sweep sweep = new Sweep();
     return first(neighbours(last, own, reach), _ -> sweep);
   }
 
-  /// Returns whether an entry that is not written would have a rival.
+  /// Returns whether an entry would conflict if it were written.
   ///
-  /// @param writes what the statement holds back of them counts, though no range shows it
+  /// @param writes the statement's buffered writes, which count although range scans do not see
+  ///     them
   boolean wouldExclude(byte[] key, HeldWrites writes) {
     List<Entry> own = entries(Stream.of(key));
     if (own.isEmpty()) {
@@ -143,7 +145,7 @@ final class ExclusionIndex {
     if (rival.apply(writes.heldIn(group, false)) != null) {
       return true;
     }
-    // A rival may lie behind any number of neighbours that are about to go.
+    // A conflicting entry may lie beyond any number of neighbours whose deletion is buffered.
     return (apart && writes.heldIn(group, true).isEmpty()
             ? rival.apply(neighbours(null, own, _ -> wanted.span().upper()))
             : read(
@@ -153,7 +155,7 @@ final class ExclusionIndex {
         != null;
   }
 
-  /// Returns a key for each group of some entries, which no entry that counts has: to be locked.
+  /// Returns one lock key for each group of the entries. No entry that can conflict has such a key.
   List<byte[]> tokens(List<byte[]> keys) {
     return keys.stream()
         .map(this::entry)
@@ -195,8 +197,9 @@ final class ExclusionIndex {
         .toList();
   }
 
-  /// Returns the entry before each of some, that itself if it is there, and the next if it begins
-  /// within its reach. At most one more is read on either side, so that others may write beyond.
+  /// Returns, for each entry, its predecessor, the entry itself if it exists, and its successor if
+  /// that begins within `reach`. At most one entry is read on either side, so that other
+  /// transactions can write further away without a conflict.
   private List<byte[]> neighbours(
       @Nullable Entry last, List<Entry> entries, IntFunction<Cut> reach) {
     List<KeyRange> below = new ArrayList<>();
@@ -234,7 +237,7 @@ final class ExclusionIndex {
         .toBytes();
   }
 
-  /// Returns the beginning of the keys of a group, to be gone on with.
+  /// Returns an encoder that holds a group's key prefix, ready for more parts.
   private KeyEncoder extended(Bytes group) {
     KeyDecoder decoder = decoder(group.array());
     KeyEncoder key = layout.prefix();
@@ -244,7 +247,7 @@ final class ExclusionIndex {
     return key;
   }
 
-  /// Returns the distribution part of a group, which is its first; null if its entries are on all
+  /// Returns a group's shard key, which is its first part; null if its entries are spread over all
   /// shards.
   private byte @Nullable [] shard(Bytes group) {
     if (equal == 0) {
@@ -262,7 +265,8 @@ final class ExclusionIndex {
     return decoder;
   }
 
-  /// Has the keys of ranges searched page by page; returns the first that is found, or null.
+  /// Applies `search` to the keys in the ranges, page by page. Returns its first non-null result,
+  /// or null.
   private <T> @Nullable T read(
       List<KeyRange> ranges, Manner manner, Function<List<byte[]>, @Nullable T> search) {
     boolean validated = transaction.validateReads(true);
@@ -280,7 +284,7 @@ final class ExclusionIndex {
     }
   }
 
-  /// Returns in their order, and once each, those that can have rivals: without NULLs or empty
+  /// Returns the sorted, distinct entries that can conflict, which are those without NULLs or empty
   /// ranges.
   private List<Entry> entries(Stream<byte[]> keys) {
     return keys.map(Bytes::new)
@@ -330,7 +334,8 @@ final class ExclusionIndex {
     return all;
   }
 
-  /// Compares entries, which come in their order, with those before them that they may still meet.
+  /// A sweep line over entries in key order. It compares each entry with the earlier entries that
+  /// can still conflict.
   private final class Sweep {
     private final List<Entry> open = new ArrayList<>();
 

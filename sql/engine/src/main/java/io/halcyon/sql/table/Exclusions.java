@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The exclusion constraints in one transaction. New entries are checked when their statement has
-/// ended, or with a deferred constraint when the transaction does. Owned by the session's thread.
+/// Enforces exclusion constraints in one transaction. New entries are checked at the end of their
+/// statement, or at commit if the constraint is deferred. Owned by the session's thread.
 public final class Exclusions {
 
-  /// What it takes to remember a key, besides its bytes.
+  /// The memory overhead of a retained key, excluding its bytes.
   private static final int KEY_BYTES = 24;
 
   private final Changes changes;
   private final HeldWrites writes;
 
-  /// The keys of the entries that a statement has made, in the order of their rows.
+  /// The keys of the entries that a statement has written, in row order.
   record Unchecked(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
 
   Exclusions(Changes changes, HeldWrites writes) {
@@ -40,9 +40,9 @@ public final class Exclusions {
     this.changes = changes;
   }
 
-  /// Rows of a table were inserted, or are now these.
+  /// Records inserted or updated rows for the check at the end of the statement.
   ///
-  /// @param before what they were; null if they are new
+  /// @param before the old rows; null for an insert
   void rowsCame(TableDescriptor table, @Nullable Batch before, Batch rows) {
     for (IndexDescriptor index : table.indexes()) {
       if (index.excludes()) {
@@ -58,7 +58,7 @@ public final class Exclusions {
     }
   }
 
-  /// Makes the checks of the statement that has ended, or has them wait.
+  /// Runs or defers the checks of the statement that has ended.
   void statementEnded() {
     for (Unchecked each : changes.now().unchecked.values()) {
       long bytes = each.keys().stream().mapToLong(key -> KEY_BYTES + key.length).sum();
@@ -91,7 +91,7 @@ public final class Exclusions {
     return moved;
   }
 
-  /// Returns whether a row, which is not written, may not be there beside those that are.
+  /// Returns whether a row would violate the constraint if it were inserted.
   public boolean exclude(TableDescriptor table, IndexDescriptor index, Batch row) {
     byte[] key = changes.keys(table, index.number(), row).getFirst();
     return key != null && entries(table, index).wouldExclude(key, writes);
@@ -104,8 +104,8 @@ public final class Exclusions {
 
   private void check(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {
     ExclusionIndex entries = entries(table, index);
-    // Who would wait for a unique key waits for the others that write to a group, and does not
-    // lose.
+    // A transaction that locks unique keys also locks the groups. It then waits for concurrent
+    // writers instead of failing at commit.
     if (changes.tables().locks().locksKeys()) {
       List<byte[]> tokens = entries.tokens(keys);
       var _ =
@@ -131,7 +131,7 @@ public final class Exclusions {
                 shown.key(firstIsLater ? rivals.second() : rivals.first())));
   }
 
-  /// Requires that no two of all rows are rivals.
+  /// Checks that no two rows of the table conflict.
   ///
   /// @throws SqlError 23P01
   static void requireOfAll(
@@ -154,7 +154,7 @@ public final class Exclusions {
     }
   }
 
-  /// Entries in PostgreSQL's words.
+  /// Formats conflicting entries as PostgreSQL's error messages do.
   private record Shown(
       StorageTransaction transaction,
       TableLayout table,
@@ -167,7 +167,7 @@ public final class Exclusions {
           .withDetail(detail);
     }
 
-    /// Keys do not give all values back as they were written; the row does.
+    /// Reads the row, because a key does not preserve every value exactly.
     String key(byte[] key) {
       IndexLayout layout = table.indexNumbered(index.number());
       Batch row = row(layout.entries(), key);

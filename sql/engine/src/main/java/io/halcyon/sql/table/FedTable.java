@@ -16,10 +16,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One version of a table as change feeds tell its rows: stored rows become JSON, as `row_to_json`
-/// has it. Thread-safe.
+/// Decodes the stored rows of one table version into JSON for change feeds, in the format of
+/// `row_to_json`. Thread-safe.
 public final class FedTable {
-  // The key of a table that has no primary key.
+  // The JSON name of the hidden key of a table without a primary key.
   private static final String HIDDEN_KEY = "_rowid";
 
   private final String name;
@@ -29,7 +29,7 @@ public final class FedTable {
   private final List<Integer> seen;
   private final int[] slots;
 
-  /// @param name as it is told
+  /// @param name the table name that the feed reports
   public FedTable(TableLayout layout, String name) {
     this.name = name;
     this.rows = layout.rows();
@@ -52,24 +52,24 @@ public final class FedTable {
     return rows.table();
   }
 
-  /// Returns how the stored keys of all rows begin, and no other keys.
+  /// Returns the key prefix of the table's rows. No other key has this prefix.
   public byte[] prefix() {
     return rows.prefix().toBytes();
   }
 
-  /// A row's primary key, and all of it.
+  /// The JSON of a row's primary key and of the whole row.
   public record Texts(String key, String row) {}
 
-  /// Returns how many bytes a stored row has apart.
+  /// Returns the total size of a stored row's out-of-line values.
   public static long bytesApart(byte[] value) {
     return ValuesApart.pointers(value).stream().mapToLong(ValuesApart.Pointer::length).sum();
   }
 
   /// Returns a stored row as JSON.
   ///
-  /// @param all whether more than its key is of interest
-  /// @param reader returns what was under keys when the row was so
-  /// @throws io.halcyon.sql.error.SqlError if it is damaged
+  /// @param all whether the caller needs the whole row rather than only its key
+  /// @param reader returns the values of keys as of this version of the row
+  /// @throws io.halcyon.sql.error.SqlError if the row is corrupt
   public Texts read(
       byte[] storedKey,
       byte[] value,

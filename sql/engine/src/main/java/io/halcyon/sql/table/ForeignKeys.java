@@ -32,23 +32,24 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Foreign keys in one transaction: what has to be there, what must not be referred to any more,
-/// and what is done to rows whose parent changes.
+/// Enforces foreign keys in one transaction. It checks that parents exist and that deleted parents
+/// are no longer referenced, and it runs referential actions.
 ///
-/// Checks are collected while a statement runs and made when it has ended, those of constraints
-/// that are deferred when the transaction commits; `RESTRICT` and the actions come before them,
-/// when the statement has made its own changes.
+/// Checks are collected while a statement runs. They run when the statement ends, or at commit if
+/// the constraint is deferred. `RESTRICT` and the actions run after the statement's own writes and
+/// before the checks.
 ///
-/// A check locks its parent `FOR KEY SHARE`. While the cluster works at a level without that mode,
-/// an explicit transaction only looks at a parent that is there, and *holds* it from the commit on:
-/// by a shared lock from the statement on, two that each add a child and then update its parent
+/// A check locks its parent `FOR KEY SHARE`. At a cluster version without that lock mode, an
+/// explicit transaction only reads an existing parent, and locks it at commit. If it took a shared
+/// lock during the statement, two transactions that each insert a child and then update the parent
 /// would deadlock. Owned by the session's thread.
 final class ForeignKeys {
-  /// A serializable statement reads more parents than this without locks, and its commit validates
-  /// them: locks are in a leader's memory.
+  /// Beyond this many parents, a serializable statement reads them without locks and the commit
+  /// validates them. Locks use the leader's memory.
   private static final int LOCKED_MAX = 10_000;
 
-  /// The same at other isolation levels, where a failed validation is less expected.
+  /// The same limit at other isolation levels, where applications are less prepared for a failed
+  /// validation.
   private static final int LOCKED_MAX_OF_OTHERS = 250_000;
 
   private final Changes changes;
@@ -56,19 +57,19 @@ final class ForeignKeys {
   private final Violations violations;
   private PendingChecks ofStatement;
   private final PendingChecks ofTransaction;
-  // The parents that the statement under way has locked.
+  // The parent keys that the current statement has locked.
   private final Set<Bytes> locked = new HashSet<>();
-  // The parents that were only looked at so far, with the constraints.
+  // The pairs of constraint id and parent key that were read but are not locked yet.
   private final Set<List<Object>> unheld = new HashSet<>();
-  // Whether the statement under way checks rows that were there before.
+  // Whether the current statement validates existing rows against a new constraint.
   private boolean validating;
 
-  /// Something to be looked at later.
+  /// A pending foreign key check.
   ///
-  /// @param child the table that refers
-  /// @param values of the key's columns, in its order
-  /// @param types of the values
-  /// @param parentSide whether the parent went, rather than that a child came
+  /// @param child the referencing table
+  /// @param values the values of the foreign key's columns, in the key's order
+  /// @param types the types of the values
+  /// @param parentSide true if a parent key was removed, false if a child row was written
   record Check(
       TableDescriptor child,
       ForeignKeyDescriptor key,
@@ -84,14 +85,14 @@ final class ForeignKeys {
     this.violations = new Violations(changes);
   }
 
-  /// Rows of a table were inserted, or are now these.
+  /// Schedules the checks for inserted or updated child rows.
   ///
-  /// @param before what they were; null if they are new
+  /// @param before the old rows; null for an insert
   void childrenCame(TableDescriptor child, @Nullable Batch before, Batch rows) {
     childrenCame(child, enforced(child), before, rows);
   }
 
-  /// Returns the primary keys of the parents that a few new rows will lock when the statement ends.
+  /// Returns the primary keys of the parents that a small insert will lock when the statement ends.
   List<byte[]> parentRows(TableDescriptor child, Batch rows) {
     List<byte[]> keys = new ArrayList<>();
     if (changes.now().rows + rows.size() > Prefetches.ROWS_MAX) {
@@ -107,12 +108,12 @@ final class ForeignKeys {
         }
       }
     } catch (SqlError _) {
-      // The check raises it again, after a duplicate key has had its turn.
+      // The check raises this error again later, so that a duplicate key error takes precedence.
     }
     return keys;
   }
 
-  /// Rows that are there must meet a new constraint.
+  /// Schedules the checks of existing rows against a new constraint.
   void validate(TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
     validating = true;
     childrenCame(child, List.of(key), null, rows);
@@ -123,10 +124,10 @@ final class ForeignKeys {
     keys.forEach(key -> checks(child, key, before, rows).forEach(this::note));
   }
 
-  /// Rows are loaded by a statement that changes nothing else. They may be more than can be
-  /// remembered, so their parents are looked for at once, unless these are being loaded too.
+  /// Checks bulk-loaded rows of a statement that modifies nothing else. The checks might not fit in
+  /// memory, so parents are looked up immediately, unless they are being loaded too.
   ///
-  /// @return how many checks are left for later
+  /// @return the number of checks that remain pending
   int childrenLoaded(TableDescriptor child, Batch rows) {
     int left = 0;
     for (ForeignKeyDescriptor key : enforced(child)) {
@@ -171,7 +172,7 @@ final class ForeignKeys {
     return Lists.map(ordinals, ordinal -> table.columns().get(ordinal).sqlType());
   }
 
-  /// As in PostgreSQL, 1.5 changes if it becomes 1.50.
+  /// As in PostgreSQL, an update from 1.5 to 1.50 counts as a change.
   static boolean changed(
       TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
     return Lists.any(
@@ -183,7 +184,7 @@ final class ForeignKeys {
                 after.columns().get(at).get(row)));
   }
 
-  /// Returns a row's values; null if it refers to nothing.
+  /// Returns a row's foreign key values; null if it references no parent because of a NULL.
   private static Object @Nullable [] values(
       Batch rows,
       int row,
@@ -214,9 +215,9 @@ final class ForeignKeys {
     (changes.deferrals().deferred(check.key()) ? ofTransaction : ofStatement).add(check);
   }
 
-  /// Rows of a table are gone, or are now others.
+  /// Runs the referential actions for deleted or updated parent rows.
   ///
-  /// @param after what they are now; null if they are gone
+  /// @param after the new rows; null for a delete
   void parentsWent(TableDescriptor parent, Batch before, @Nullable Batch after) {
     for (TableDescriptor child : changes.catalog().referring(parent.id())) {
       for (ForeignKeyDescriptor key : child.foreignKeys()) {
@@ -272,15 +273,16 @@ final class ForeignKeys {
               .forEach(checks -> act(checks, children.of(checks), action, set, null));
     }
     if (action == ActionKind.SET_DEFAULT) {
-      // The default may be the very parent that went.
+      // The default may equal the parent key that was just removed.
       went.forEach(ofStatement::add);
     }
   }
 
-  /// `ON UPDATE CASCADE`. Keys may shift or swap in one batch, so the children of a key that
-  /// another parent has taken are looked for before any of that one's join them.
+  /// Runs `ON UPDATE CASCADE`. Keys may shift or swap within one batch. If another parent has taken
+  /// an old key, that key's children are found first, before the other parent's children are
+  /// updated to it.
   ///
-  /// @param byRow the old keys that have changed
+  /// @param byRow the old keys that have changed, by row
   private void carryAlong(
       TableDescriptor parent,
       ForeignKeyDescriptor key,
@@ -316,11 +318,11 @@ final class ForeignKeys {
             ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
   }
 
-  /// Does what the constraint says to the rows that refer to parents that went.
+  /// Applies a referential action to the children of removed parent keys.
   ///
-  /// @param checks as of {@link Children#together}
-  /// @param chosen ids of the columns that are set
-  /// @param replacement the parent's new values, if it has any and they are to be taken over
+  /// @param checks one group from {@link Children#together}
+  /// @param chosen the ids of the columns to set
+  /// @param replacement the parent's new values for `ON UPDATE CASCADE`; null otherwise
   private void act(
       List<Check> checks,
       List<Supplier<Batch>> found,
@@ -330,12 +332,13 @@ final class ForeignKeys {
     Check check = checks.getFirst();
     TableDescriptor child = check.child();
     boolean deletes = action == ActionKind.CASCADE && replacement == null;
-    // It is done in the name of the child's owner, who may have made it append-only.
+    // The action needs the privileges of the child table's owner, who may have made the table
+    // append-only.
     Authority.ofOwner(changes.catalog(), child.id())
         .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
     boolean triggered = !changes.catalog().partitions().withTriggers(child).isEmpty();
     if (triggered) {
-      // One of them may keep a row as it is.
+      // A trigger may skip the change of a row.
       checks.forEach(ofStatement::add);
     }
     Runnable change = () -> change(check, found, action, chosen, replacement);
@@ -380,13 +383,13 @@ final class ForeignKeys {
     }
   }
 
-  /// Makes the checks of the statement that has ended.
+  /// Runs the checks of the statement that has ended.
   void statementEnded() {
     ofStatement.drain(due -> make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due));
     validating = false;
   }
 
-  /// Leaves those checks to the commit whose parents are there for now; returns the others.
+  /// Defers to the commit the checks whose parents currently exist, and returns the other checks.
   private List<Check> withoutThoseSeen(List<Check> checks) {
     List<Check> others = new ArrayList<>();
     List<Check> asked = new ArrayList<>();
@@ -409,8 +412,8 @@ final class ForeignKeys {
     return others;
   }
 
-  /// Makes those checks that were deferred and do not wait any more. They are made once more at the
-  /// commit, for a rollback to a savepoint may undo what has satisfied them.
+  /// Runs the deferred checks that `SET CONSTRAINTS` has made immediate. They run again at commit,
+  /// because a rollback to a savepoint may undo the rows that satisfied them.
   void modesChanged() {
     ofTransaction.forEachChunk(
         checks -> make(Lists.filter(checks, check -> !changes.deferrals().deferred(check.key()))));
@@ -420,12 +423,12 @@ final class ForeignKeys {
     return !ofTransaction.isEmpty();
   }
 
-  /// Makes all checks that were deferred.
+  /// Runs all deferred checks.
   void committing() {
     ofTransaction.drain(this::make);
   }
 
-  /// Leaves the checks of the statement under way alone until the result is run.
+  /// Suspends the pending checks of the current statement. The returned action restores them.
   Runnable setAside() {
     PendingChecks outer = ofStatement;
     ofStatement = new PendingChecks(changes);
@@ -435,15 +438,15 @@ final class ForeignKeys {
     };
   }
 
-  /// Forgets what a statement that has failed would have had checked.
+  /// Discards the pending checks of a failed statement.
   void forgetStatement() {
     locked.clear();
     validating = false;
     ofStatement.clear();
   }
 
-  /// Makes checks on the rows that are there by now: those that were noted may be gone, and so may
-  /// the constraint.
+  /// Runs checks against the current rows. The rows that caused a check may have been deleted, and
+  /// the constraint may have been dropped.
   private void make(List<Check> noted) {
     if (noted.isEmpty()) {
       return;
@@ -457,9 +460,9 @@ final class ForeignKeys {
     requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
   }
 
-  /// Returns those of some checks whose parent is not there.
+  /// Returns the checks whose parent does not exist.
   ///
-  /// @param bulk whether they are of a load, or of all rows of a table
+  /// @param bulk whether the checks are for a bulk load or for all rows of a table
   private List<Check> withoutParent(List<Check> checks, boolean bulk) {
     List<Check> without = new ArrayList<>();
     List<Check> asked = new ArrayList<>();
@@ -482,7 +485,8 @@ final class ForeignKeys {
     return without;
   }
 
-  /// Returns a check of the table and the constraint as they are by now; null if one is no more.
+  /// Returns a check with the current descriptors of its table and constraint; null if either was
+  /// dropped.
   private @Nullable Check current(Check check) {
     if (!(changes.catalog().find(check.child().id()) instanceof TableDescriptor child)) {
       return null;
@@ -495,10 +499,10 @@ final class ForeignKeys {
     return null;
   }
 
-  /// Returns the keys of the parents that are there, and keeps them from going.
+  /// Returns the keys of the parents that exist, and protects them by a lock or a validated read.
   ///
-  /// @param checks all of the parents' side, or none
-  /// @param entries of their parents
+  /// @param checks either all parent-side or all child-side
+  /// @param entries the index entry of each check's parent
   private Set<Bytes> present(List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
     List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
     Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
@@ -527,7 +531,7 @@ final class ForeignKeys {
       List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
       long lockedThen =
           locked.size() + distinct.stream().filter(key -> !locked.contains(key)).count();
-      // The key of a parent that went is among the transaction's own writes.
+      // A removed parent key needs no lock, because it is among the transaction's own writes.
       boolean reads =
           checks.getFirst().parentSide()
               || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
@@ -563,7 +567,7 @@ final class ForeignKeys {
     return present;
   }
 
-  /// Returns where the parent must be; null if it can be nowhere.
+  /// Returns the index key of a check's parent; null if no parent can have the values.
   private byte @Nullable [] parentKey(Check check) {
     ReferencedEntry entry = parentEntry(check);
     return entry == null ? null : entry.key();

@@ -7,13 +7,14 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads rows that a change needs all at once. Stateless.
+/// Materializes the rows of a source in memory. Stateless.
 final class Gathered {
   private Gathered() {}
 
-  /// Takes what a source gives, until there are so many rows, and closes it.
+  /// Reads batches until the source ends or has returned at least `enough` rows, and then closes
+  /// it.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for them
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the rows do not fit in memory
   static List<Batch> from(BatchSource source, long enough, ValueRoom room) {
     try (source) {
       List<Batch> all = new ArrayList<>();

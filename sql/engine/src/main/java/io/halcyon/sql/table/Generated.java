@@ -10,11 +10,11 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Columns that are computed from others. Stateless.
+/// Computes stored generated columns. Stateless.
 public final class Generated {
   private Generated() {}
 
-  /// Returns rows with their generated columns computed anew.
+  /// Returns the rows with their generated columns recomputed.
   public static Batch fill(TableLayout layout, Batch rows, EvaluationContext context) {
     TableDescriptor table = layout.table();
     List<Vector> columns = null;

@@ -1,16 +1,16 @@
 package io.halcyon.sql.table;
 
-/// A set of hashes of 64 bits, 8 to 16 bytes each: open addressing in a table of a power of two.
-/// Not thread-safe.
+/// A set of 64-bit hashes that uses 8 to 16 bytes for each. It uses open addressing in a table
+/// whose size is a power of two. Not thread-safe.
 final class HashSet64 {
   private static final int INITIAL = 1 << 12;
 
   private long[] slots = new long[INITIAL];
   private int size;
-  // 0 marks a free slot.
+  // Whether the set contains 0, which marks a free slot in the table.
   private boolean zero;
 
-  /// Returns false if the hash was there already.
+  /// Returns false if the set already contained the hash.
   boolean add(long hash) {
     if (hash == 0) {
       boolean fresh = !zero;

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of a statement of several parts that all must see what was there before it: held back
-/// from the transaction until all parts are done, seen only by who writes. Ranges and locks do not
-/// see them. Owned by the session's thread.
+/// Buffers the writes of a multi-part statement, whose parts must all see the state before the
+/// statement. The writes reach the transaction when all parts have finished. Until then only the
+/// write path sees them; scans and locks do not. Other statements write through. Owned by the
+/// session's thread.
 final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
@@ -24,7 +25,7 @@ final class HeldWrites implements EntryWrites {
   private @Nullable SpillingMap held;
   private ValueRoom room = ValueRoom.ANY;
 
-  /// @param value null for a removal
+  /// @param value null for a deletion
   private record Held(byte @Nullable [] value, boolean derived, boolean keepsKeys) {
     private static final int REMOVED = 1;
     private static final int DERIVED = 2;
@@ -70,9 +71,9 @@ final class HeldWrites implements EntryWrites {
     return presumed;
   }
 
-  /// From now on writes are held back.
+  /// Starts to buffer writes.
   ///
-  /// @param statement answers for their memory
+  /// @param statement accounts for the buffer's memory
   void hold(ValueRoom statement) {
     room = statement;
 
@@ -83,7 +84,7 @@ final class HeldWrites implements EntryWrites {
     return held != null;
   }
 
-  /// Lets the transaction have what was held back, and is to have any more at once.
+  /// Flushes the buffered writes to the transaction and stops buffering.
   void release() {
     SpillingMap writes = held;
     held = null;
@@ -111,7 +112,7 @@ final class HeldWrites implements EntryWrites {
     }
   }
 
-  /// Holds nothing back until the result is run, and then as before.
+  /// Suspends buffering. The returned action restores the previous buffer.
   Runnable setAside() {
     SpillingMap outer = held;
     ValueRoom outerRoom = room;
@@ -123,7 +124,7 @@ final class HeldWrites implements EntryWrites {
     };
   }
 
-  /// Forgets what was held back.
+  /// Discards the buffered writes.
   void forget() {
     if (held != null) {
       held.close();
@@ -131,7 +132,8 @@ final class HeldWrites implements EntryWrites {
     held = null;
   }
 
-  /// Returns the keys with a prefix for which a value is held back, or else a removal.
+  /// Returns the keys with a prefix that have a buffered deletion if `removed` is true, or a
+  /// buffered value otherwise.
   List<byte[]> heldIn(byte[] prefix, boolean removed) {
     List<byte[]> keys = new ArrayList<>();
     if (held != null) {
@@ -147,7 +149,7 @@ final class HeldWrites implements EntryWrites {
     return keys;
   }
 
-  /// Returns whether something was written to a key and held back.
+  /// Returns whether a key has a buffered write.
   boolean has(byte[] key) {
     return held != null && held.contains(key);
   }

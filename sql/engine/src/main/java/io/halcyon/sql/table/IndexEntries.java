@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The entries that one index should have for the rows of its table. Owned by one thread.
+/// Verifies one index against the rows of its table. Owned by one thread.
 public record IndexEntries(
     TableLayout layout, int index, String schema, EvaluationContext context) {
   /// The entry of a row.
   private record Entry(Bytes key, Bytes value) {}
 
-  /// Requires that the index has these entries and no others. Costs a scan of both, and only if
-  /// they differ a lookup for each row, to say where.
+  /// Checks that the index has exactly the expected entries. This scans the table and the index.
+  /// Only if they differ is each row looked up, to locate the difference.
   ///
-  /// @param working called now and then; may throw
+  /// @param working called periodically; may throw
   /// @throws SqlError XX002
   public void check(StorageTransaction snapshot, Runnable working) {
     EntryDigest due = new EntryDigest();
@@ -98,7 +98,8 @@ public record IndexEntries(
     }
   }
 
-  /// The rows are the primary index's entries, and keep the values of dropped columns.
+  /// Values of the primary index are not compared: they are the rows themselves, and retain dropped
+  /// columns.
   private byte[] compared(byte[] value) {
     return index == IndexDescriptor.PRIMARY ? new byte[0] : value;
   }

@@ -11,19 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which comparisons bound which parts of an index's keys: equalities for the first parts, then at
-/// most one part with bounds.
+/// The comparisons that bound the keys of an index: equalities for the leading parts, then at most
+/// one part with range bounds.
 ///
-/// @param equal for each of the first parts, what it must be equal to (or in, or null)
-/// @param lower bound of the next part, or that it is not NULL; null for none
-/// @param upper bound of the next part; null for none
+/// @param equal the `=`, `IN` or `IS NULL` comparison of each leading part
+/// @param lower the lower bound or `IS NOT NULL` of the next part; null for none
+/// @param upper the upper bound of the next part; null for none
 record IndexMatch(
     EntryLayout layout,
     List<Comparison> equal,
     @Nullable Comparison lower,
     @Nullable Comparison upper) {
 
-  /// @param expressions of the index, as {@link Comparison#subject} has them
+  /// @param expressions the index's expressions, normalized by {@link Comparison#subject}
   static IndexMatch of(
       EntryLayout layout, List<BoundExpression> expressions, List<Comparison> comparisons) {
     List<Comparison> equal = new ArrayList<>();
@@ -65,7 +65,7 @@ record IndexMatch(
     return found;
   }
 
-  /// Returns whether the order of a part's values is that of its type compared with another.
+  /// Returns whether a comparison with a value of another type agrees with the key order of a part.
   static boolean comparable(SqlType part, SqlType value) {
     return part.equals(value)
         || (part.isInteger() && value.isInteger())
@@ -96,7 +96,7 @@ record IndexMatch(
     return null;
   }
 
-  /// Returns which of some conditions bound the keys.
+  /// Returns the predicates that bound the keys.
   List<BoundExpression> among(List<BoundExpression> conditions) {
     List<BoundExpression> bounding = new ArrayList<>();
     for (BoundExpression condition : conditions) {
@@ -126,7 +126,7 @@ record IndexMatch(
     return equal.isEmpty() && lower == null && upper == null;
   }
 
-  /// Returns whether each value of the equalities is that of at most one row.
+  /// Returns whether each combination of equality values matches at most one row.
   boolean unique() {
     return layout.index().alwaysUnique()
         && equal.size() == layout.parts().size()

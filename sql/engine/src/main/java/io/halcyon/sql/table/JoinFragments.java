@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the fragment for a {@link JoinAccess} and starts it.
+/// Builds the fragment for a {@link JoinAccess} and starts it.
 record JoinFragments(
     StorageTransaction transaction,
     LongFunction<TableLayout> layouts,
@@ -35,7 +35,7 @@ record JoinFragments(
     EvaluationContext context) {
   private record RangeScan(Fragment fragment, KeyRange range, ScanCounter counter) {}
 
-  /// Returns null if the shards cannot run it.
+  /// Returns null if the shards cannot run the join.
   @Nullable BatchSource open(JoinAccess access) {
     List<RangeScan> scans = scans(access);
     if (scans == null

@@ -10,9 +10,9 @@ final class KMeans {
 
   private KMeans() {}
 
-  /// Returns at most `count` centres.
+  /// Returns at most `count` centroids.
   ///
-  /// @param sample in random order; its first distinct points are the initial centres
+  /// @param sample points in random order; the first distinct points are the initial centroids
   /// @param working called for each point; may throw
   static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable working) {
     List<DenseVector> centres = sample.stream().distinct().limit(count).toList();

@@ -18,17 +18,16 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that an {@link IndexMatch} bounds, once the values are known.
+/// The key ranges of an {@link IndexMatch}, computed once the compared values are known.
 ///
-/// @param ranges in the order of their keys, without overlap; none if no row can meet the
-///   comparisons
-/// @param exact whether there is one for each combination of values; else there were too many, and
-///   there are more rows in them
+/// @param ranges disjoint and in key order; empty if no row can satisfy the comparisons
+/// @param exact whether there is one range for each combination of values. If there were too many
+///     combinations, the ranges are wider and contain other rows too
 record KeyRanges(List<KeyRange> ranges, boolean exact) {
   private static final int RANGES_MAX = 10_000;
   private static final byte VALUE_MARKER = 2;
 
-  /// The beginning of keys, under way.
+  /// A key prefix under construction.
   private record Prefix(byte[] bytes, int partStart, int partEnd) {}
 
   static KeyRanges of(IndexMatch match, EvaluationContext context) {
@@ -113,7 +112,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
         before = bytes;
         byte[] longer = concat(prefix.bytes(), bytes);
         if (longer.length + StoredKey.SQL_TRAILER_BYTES > StoredKey.KEY_BYTES_MAX) {
-          continue; // no key begins so
+          continue; // No key can have this prefix.
         }
         extended.add(
             new Prefix(
@@ -125,7 +124,8 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
     return extended;
   }
 
-  /// Returns the value of a comparison as a column of a key; null if no column equals it.
+  /// Encodes the value of a comparison as a key column. Returns null if no column value can equal
+  /// it.
   static byte @Nullable [] column(KeyPart part, Comparison comparison, EvaluationContext context) {
     Object value = evaluate(comparison, context);
     return value != null && fits(value, part.type())
@@ -133,7 +133,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
         : null;
   }
 
-  /// Returns a value's bytes; null if no key can have it.
+  /// Returns a value's key encoding; null if the value is too long for a key.
   private static byte @Nullable [] encode(KeyPart part, @Nullable Object value) {
     KeyEncoder encoder = new KeyEncoder();
     try {
@@ -197,7 +197,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
       IndexMatch match,
       byte @Nullable [] shard,
       EvaluationContext context) {
-    // Values, without NULLs, wherever those are placed.
+    // Start with all non-NULL values, whether NULLs sort first or last.
     byte[] start = concat(prefix, new byte[] {VALUE_MARKER});
     byte[] end = end(start);
     for (Comparison comparison : Arrays.asList(match.lower(), match.upper())) {
@@ -217,7 +217,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
       }
       byte[] encoded = encode(part, converted(value, part.type()));
       if (encoded == null) {
-        // Longer than any key: the comparison is left to be made on the rows.
+        // The value is longer than any key, so only the row filter applies this comparison.
         continue;
       }
       byte[] bound = concat(prefix, encoded);
@@ -235,7 +235,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, shard) : null;
   }
 
-  /// Returns a bound that has the same keys before it, and that shards take.
+  /// Truncates a bound to a length that shards accept. The same keys sort before the result.
   static byte[] cut(byte[] bound) {
     if (bound.length <= StoredKey.KEY_BYTES_MAX) {
       return bound;

@@ -47,7 +47,7 @@ final class KeyText {
     return "(" + String.join(", ", names) + ")=(" + texts + ")";
   }
 
-  /// Returns how the parts of an index are called.
+  /// Returns the display names of an index's parts.
   static List<String> names(TableDescriptor table, IndexDescriptor index) {
     return Lists.map(
         index.written(),

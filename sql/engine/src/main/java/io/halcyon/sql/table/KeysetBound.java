@@ -12,13 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A row comparison such as `(created, id) < ($1, $2)` as a bound of an index's keys. The keys
-/// within the bound include all that satisfy it, but also some with NULLs, so it is still checked.
+/// A row comparison such as `(created, id) < ($1, $2)`, used as a bound of an index scan. The bound
+/// includes all matching keys but also some with NULLs, so the predicate is still checked on each
+/// row.
 ///
-/// @param fields two or more, for the columns of the key that follow its equalities
-/// @param whole whether these are all fields of the comparison
+/// @param fields two or more comparisons, for the key columns that follow the equalities
+/// @param whole whether `fields` covers the whole row comparison
 record KeysetBound(List<KeyPart> parts, List<Comparison> fields, boolean whole) {
-  /// Returns the first bound among conditions; null if there is none.
+  /// Returns the first usable bound among the predicates; null if there is none.
   static @Nullable KeysetBound of(IndexMatch match, List<BoundExpression> conditions) {
     if (match.lower() == null && match.upper() == null) {
       return null;
@@ -65,7 +66,7 @@ record KeysetBound(List<KeyPart> parts, List<Comparison> fields, boolean whole) 
 
   /// Returns the part of a range that is within the bound; null if there is none.
   ///
-  /// @param prefix what the range's keys have before the compared columns
+  /// @param prefix the bytes that precede the compared columns in the range's keys
   @Nullable KeyRange narrow(KeyRange range, byte[] prefix, EvaluationContext context) {
     byte[] bound = prefix;
     for (int i = 0; i < fields.size(); i++) {

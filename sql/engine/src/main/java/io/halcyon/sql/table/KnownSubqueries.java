@@ -9,13 +9,14 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 
-/// Puts what subqueries have answered in their place, so that shards can check the conditions that
-/// they are part of: `x IN (SELECT …)` becomes a semi-join at the shards.
+/// Replaces subqueries that have already run with their results, so that the enclosing predicates
+/// can be pushed down. `x IN (SELECT …)` then becomes a semi-join on the shards.
 ///
-/// None is run for that, since it might fail, or lock, where nobody would have asked it. Those that
-/// matter have been run for the first rows of a range. Stateless.
+/// No subquery is run for this purpose, because it could fail or take locks although the query
+/// would never have evaluated it. The relevant subqueries have already run for the first rows of a
+/// range. Stateless.
 final class KnownSubqueries {
-  /// Of an answer in memory: it is sent with the request for each page.
+  /// The maximum in-memory size of an inlined result, which is sent with every page request.
   private static final int BYTES_MAX = 1 << 20;
 
   private KnownSubqueries() {}

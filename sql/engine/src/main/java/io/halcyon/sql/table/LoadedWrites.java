@@ -8,36 +8,36 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes that are loaded beside the transaction, under a number that was empty: what is there is
-/// what was written here.
+/// Writes index entries by bulk load, outside the transaction. The storage id was empty at the
+/// start, so it contains only what this load wrote.
 ///
-/// Which keys of unique indexes these are is remembered by their hashes, so that nothing is read in
-/// the usual case: only if a hash is there already, what is stored decides. When there is no room
-/// for more they are forgotten, and from then on the store is asked about all.
+/// Hashes of the written unique keys are kept in memory, so a uniqueness check normally needs no
+/// read. Storage is read only if a hash repeats. When the hash set is full it is discarded, and
+/// every later check reads storage.
 final class LoadedWrites implements EntryWrites {
   private final Storage storage;
   private final KeyLoad load;
   private final int hashesMax;
   private HashSet64 seen = new HashSet64();
 
-  /// Whether keys may be stored whose hashes are not remembered.
+  /// Whether storage may contain keys whose hashes are not in the set.
   private boolean forgetful;
 
-  /// @param hashesMax how many keys of unique indexes are remembered
+  /// @param hashesMax the maximum number of unique key hashes in memory
   LoadedWrites(Storage storage, KeyLoad load, int hashesMax) {
     this.storage = storage;
     this.load = load;
     this.hashesMax = hashesMax;
   }
 
-  /// Any key may have been written, also by somebody else.
+  /// Discards the hashes. Afterwards any key may exist, including keys from another writer.
   void forget() {
     load.finish();
     seen = new HashSet64();
     forgetful = true;
   }
 
-  /// Keys of unique indexes are written by other means.
+  /// Records unique keys that are written outside this load.
   void note(List<byte[]> keys) {
     makeRoom();
     keys.forEach(this::isNew);

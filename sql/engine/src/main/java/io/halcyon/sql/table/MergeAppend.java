@@ -16,7 +16,7 @@ import java.util.Queue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the sorted rows of several partitions. A batch ends where an input's page does, so no
+/// Merges the sorted rows of several partitions. A batch ends where an input's page ends, so no
 /// page is read before its rows are needed. Owned by one thread.
 final class MergeAppend implements BatchSource {
   private final List<Supplier<BatchSource>> unopened;
@@ -30,8 +30,8 @@ final class MergeAppend implements BatchSource {
 
   private record Head(BatchSource source, Batch page, int row, @Nullable Object[] key) {}
 
-  /// @param keyColumns where the values of `order` are in the inputs' rows
-  /// @param columns the leading ones of those rows, which are returned
+  /// @param keyColumns the positions of the `order` keys in the input rows
+  /// @param columns the leading input columns, which are returned
   MergeAppend(
       List<Supplier<BatchSource>> inputs,
       List<SortKey> order,

@@ -22,15 +22,16 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Records where rows went whose primary key was changed. A row is stored under its primary key, so
-/// without these records a `READ COMMITTED` statement that waited for it would take it for deleted.
+/// Records the new location of rows whose primary key was updated. A row is stored under its
+/// primary key, so without these records a `READ COMMITTED` statement that waited for the row would
+/// consider it deleted.
 ///
 /// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
 /// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
 /// writes one record for their table instead. Records expire, and are stored in their table's
 /// placement group. Owned by the session's thread.
 public final class MovedRows {
-  /// As long as a statement may read by default.
+  /// The time to live of a record: the default limit on how long a statement may read.
   private static final Duration LIFE = Duration.ofDays(1);
 
   private static final int RECORDS_MAX = 10_000;
@@ -43,10 +44,11 @@ public final class MovedRows {
 
   /// One change of a primary key.
   ///
-  /// @param step counts the batches of the transaction, the moves of each of which happen at once
-  /// @param to empty if the row has left its partition
+  /// @param step the number of the batch within the transaction; the moves of one batch are
+  ///     simultaneous
+  /// @param to the new key; empty if the row has left its partition
   record Move(long transaction, int step, byte[] to) {
-    /// Returns whether it is known to have happened after another one.
+    /// Returns whether this move is known to have happened after another.
     boolean follows(Move other) {
       return transaction == other.transaction && step > other.step;
     }
@@ -56,7 +58,7 @@ public final class MovedRows {
     this.transaction = transaction;
   }
 
-  /// Rows of a table get other primary keys; pairs of equal keys are passed over.
+  /// Records primary key changes. Rows whose key is unchanged are skipped.
   void record(TableDescriptor table, List<byte[]> from, List<byte[]> to) {
     if (table.temporary() || !transaction.hasLockModes()) {
       return;
@@ -83,7 +85,7 @@ public final class MovedRows {
   /// Returns for each key the last move away from it that was committed after the snapshot of a
   /// `READ COMMITTED` statement; null where there is none.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without a record of their own
+  /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without individual records
   static List<@Nullable Move> sinceSnapshot(
       StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
     List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
@@ -142,7 +144,7 @@ public final class MovedRows {
     return key(table.group(), table.id(), row);
   }
 
-  /// A primary key may be as long as a key can be, so it is hashed.
+  /// The primary key is hashed, because it may already have the maximum key length.
   private static byte[] key(int group, int table, byte[] row) {
     ByteBuffer hash;
     try {

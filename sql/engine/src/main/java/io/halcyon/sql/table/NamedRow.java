@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The one row that an `UPDATE` or `DELETE` names by its primary key, if the statement can do
-/// without reading it (docs/internals/two-phase-commit.md#blind-writes). Tables with triggers never
-/// get here. Stateless.
+/// Decides whether an `UPDATE` or `DELETE` targets one row by its primary key and can run as a
+/// blind write, without reading the row (docs/internals/two-phase-commit.md#blind-writes). It is
+/// never called for tables with triggers. Stateless.
 final class NamedRow {
   private NamedRow() {}
 
@@ -50,12 +50,14 @@ final class NamedRow {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns whether nothing goes or happens along with a row that is removed.
+  /// Returns whether deleting a row affects nothing else: the table has no secondary index and no
+  /// foreign key references it.
   static boolean goesAlone(TableDescriptor table, CatalogSnapshot catalog) {
     return table.indexes().size() == 1 && catalog.referring(table.id()).isEmpty();
   }
 
-  /// Returns the key of the row that a change is of if it is there; null unless there is just one.
+  /// Returns the key of the only row that the statement can affect; null if the statement does not
+  /// identify exactly one key.
   static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
     IndexMatch match = match(layout, source);
     if (match == null
@@ -67,7 +69,7 @@ final class NamedRow {
     return points.size() == 1 ? points.getFirst().start() : null;
   }
 
-  /// Returns the equalities that give a change's whole primary key; null if there are none.
+  /// Returns the equalities that specify the whole primary key; null if there are none.
   static @Nullable IndexMatch match(TableLayout layout, BoundQuery source) {
     IndexMatch match =
         StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions(source)));
@@ -88,12 +90,14 @@ final class NamedRow {
     return where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
   }
 
-  /// Returns whether values that are not equal may have one key, so that only the row can tell.
+  /// Returns whether unequal values of a type may have the same key, so that the row has to be read
+  /// to compare them.
   private static boolean sharesKeys(SqlType type) {
     return type.isArray() || type.equals(Types.BPCHAR);
   }
 
-  /// Returns whether a value needs no row, and nobody can tell whether it was computed.
+  /// Returns whether an expression is independent of the row, and its evaluation has no observable
+  /// effect.
   static boolean isGiven(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Column _, BoundExpression.Subquery _ -> false;

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A top-N by distance that a vector index can serve.
 ///
-/// @param ranking its first key is the distance; any others are columns that entries hold
+/// @param ranking its first key is the distance; any other keys are columns stored in the index
 /// @param query the operand of the distance that is the same for all rows
 record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression query) {
-  /// Returns the search by the first index that fits; null if none does.
+  /// Returns a search on the first applicable index; null if there is none.
   static @Nullable NearestNeighbours of(TableLayout table, TableAccess access, Ranking ranking) {
     for (IndexLayout index : table.indexes()) {
       if (index.index().vector() != null
@@ -36,7 +36,7 @@ record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression que
     return null;
   }
 
-  /// Returns null unless the index orders as the ranking does.
+  /// Returns null unless the index provides the order of the top-N.
   static @Nullable NearestNeighbours of(VectorIndex index, Ranking ranking) {
     if (ranking.count() == 0 || ranking.keys().isEmpty()) {
       return null;
@@ -66,16 +66,16 @@ record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression que
         && StoredTables.holds(index.layout().entries(), Set.of(column.index()));
   }
 
-  /// Returns the ranking with the query's value as a constant, which shards can evaluate.
+  /// Returns the top-N with the query vector as a constant, so that shards can evaluate it.
   Ranking around(DenseVector value) {
     BoundExpression constant = new BoundExpression.Constant(query.at(), Types.VECTOR, -1, value);
     return ranking.with(key ->
         BoundTrees.replaceChildren(key, operand -> operand.equals(query) ? constant : operand));
   }
 
-  /// Returns the access path, priced for the default settings of `hnsw`.
+  /// Returns the access path, costed for the default settings of `hnsw`.
   ///
-  /// @param tableRows an estimate
+  /// @param tableRows the estimated row count
   AccessPath path(double tableRows) {
     IndexDescriptor described = index.layout().index();
     double cost =

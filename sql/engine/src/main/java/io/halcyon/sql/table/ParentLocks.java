@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the rows that a foreign key refers to in one unique index, and locks them `FOR KEY SHARE`.
+/// Finds the parent rows of a foreign key in one unique index, and locks them `FOR KEY SHARE`.
 /// Serves one statement.
 final class ParentLocks {
   private static final int ROUNDS_MAX = 10;
@@ -42,10 +42,11 @@ final class ParentLocks {
             changes.context());
   }
 
-  /// Returns those of some keys of the index that a row has, and will have until the commit.
+  /// Returns the index keys that belong to an existing row. The locks keep these keys valid until
+  /// the commit.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's one snapshot has a parent
-  ///   that has gone since
+  /// @throws io.halcyon.sql.error.SqlError 40001 if a parent in the transaction's fixed snapshot
+  ///     has since been removed
   Set<Bytes> lock(List<byte[]> keys) {
     List<byte[]> own = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();
@@ -64,8 +65,7 @@ final class ParentLocks {
     return present;
   }
 
-  /// As [#lock], but rows that the snapshot has are not locked: the commit fails if they have
-  /// changed.
+  /// As [#lock], but rows in the snapshot are not locked. The commit fails if they have changed.
   Set<Bytes> validate(List<byte[]> keys) {
     boolean before = transaction.validateReads(true);
     try {
@@ -80,7 +80,7 @@ final class ParentLocks {
     return Lists.filter(keys, key -> !present.contains(new Bytes(key)));
   }
 
-  /// Reads keys, and returns those that the snapshot has.
+  /// Reads keys, and returns those that exist in the snapshot.
   private List<byte[]> existing(List<byte[]> keys) {
     return keys.isEmpty() ? keys : found(keys, transaction.get(keys)).keys();
   }
@@ -97,7 +97,8 @@ final class ParentLocks {
     return found;
   }
 
-  /// Under `READ COMMITTED` a key that its row has given up meanwhile may be another row's by now.
+  /// Repeats under `READ COMMITTED`, where a key that its row has released may now belong to
+  /// another row.
   private void lockByEntries(List<byte[]> keys) {
     List<byte[]> open = keys;
     for (int rounds = 0; !open.isEmpty(); rounds++) {
@@ -110,7 +111,7 @@ final class ParentLocks {
     }
   }
 
-  /// Locks rows, and takes note of the keys that they still have.
+  /// Locks rows, and records the index keys that they still have.
   private void lockRows(List<byte[]> keys, List<byte[]> rows) {
     if (rows.isEmpty()) {
       return;

@@ -22,17 +22,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the partitions that may have rows which meet predicates. The predicates are still checked
-/// on each row, so ignoring one is always safe.
+/// Finds the partitions that may contain rows that satisfy the predicates. The predicates are still
+/// checked on each row, so ignoring one is always safe.
 ///
-/// @param key the partition key, as {@link Comparison#subject}s
-/// @param context evaluates parameters and subqueries; null while planning, when only constants
-///   count
+/// @param key the partition key, normalized by {@link Comparison#subject}
+/// @param context evaluates parameters and subqueries; null during planning, when only constants
+///     are used
 record PartitionPruner(
     PartitionScheme scheme, List<BoundExpression> key, @Nullable EvaluationContext context) {
   private static final int COMBINATIONS_MAX = 10_000;
 
-  /// Returns positions in the scheme.
+  /// Returns the positions of the remaining partitions in the scheme.
   BitSet prune(List<BoundExpression> predicates) {
     List<BoundExpression> conjuncts = new ArrayList<>();
     predicates.forEach(each -> flatten(each, conjuncts));
@@ -83,7 +83,7 @@ record PartitionPruner(
         && !type.hasOutdatedKeys();
   }
 
-  /// Equalities name prefixes of the key; inequalities then bound the next part.
+  /// Equalities give prefixes of the key; inequalities then bound the next part.
   private BitSet byComparisons(List<Comparison> comparisons) {
     List<List<Object>> prefixes = List.of(List.of());
     BitSet found = new BitSet();
@@ -152,7 +152,8 @@ record PartitionPruner(
     return longer;
   }
 
-  /// Returns what the key is compared with, without the nulls, which match nothing.
+  /// Returns the values that the key is compared with. Nulls are omitted, because they match
+  /// nothing.
   private List<Object> values(Comparison comparison) {
     Object value =
         switch (comparison.value()) {
@@ -173,8 +174,9 @@ record PartitionPruner(
     return value == null ? List.of() : List.of(value);
   }
 
-  /// Returns a predicate as each partition needs it, by position. A list of keys is split among the
-  /// partitions, so that a lookup join does not ask each of them for every key.
+  /// Returns a function from a partition's position to its version of a predicate. A list of keys
+  /// is split among the partitions, so that a lookup join does not probe every partition for every
+  /// key.
   IntFunction<BoundExpression> split(BoundExpression predicate) {
     Comparison in = Comparison.of(predicate);
     if (in == null

@@ -25,22 +25,23 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// Finds the partitions of rows, and checks partition constraints. Owned by the session's thread.
+/// Routes rows to their partitions, and checks partition constraints. Owned by the session's
+/// thread.
 ///
-/// @param catalog as the transaction sees it at the moment
-/// @param layouts of its tables. Asking does not count as using a table: a statement that names a
-///   partition must not conflict with DDL on its siblings
+/// @param catalog supplies the transaction's current view of the catalog
+/// @param layouts returns table layouts. A lookup does not count as using the table, because a
+///     statement on one partition must not conflict with DDL on the other partitions
 public record PartitionRouter(
     Supplier<CatalogSnapshot> catalog, LongFunction<TableLayout> layouts) {
-  /// Those rows of a batch that belong to one leaf partition.
+  /// The rows of a batch that belong to one leaf partition.
   ///
-  /// @param places where they are in the batch, ascending
+  /// @param places the rows' positions in the batch, ascending
   public record Slice(ColumnMapping mapping, int[] places) {
     public TableDescriptor leaf() {
       return mapping.partition();
     }
 
-    /// Returns them as rows of the leaf.
+    /// Returns the slice's rows in the leaf's column layout.
     Batch of(Batch all) {
       return mapping.toPartition(
           places.length == all.size() ? all : all.select(places, places.length));
@@ -51,10 +52,10 @@ public record PartitionRouter(
     return catalog.get().partitions();
   }
 
-  /// Splits new rows of a partitioned table by their keys.
+  /// Splits new rows of a partitioned table by their partition keys.
   ///
-  /// @param inOrder whether slices must be consecutive rows; they are anyway if a trigger could
-  ///   tell
+  /// @param inOrder whether each slice must consist of consecutive rows; this is implied if a
+  ///     trigger could observe the order
   /// @throws SqlError 23514 if a row belongs to none of the table's partitions
   public List<Slice> route(
       TableDescriptor table, Batch rows, boolean inOrder, EvaluationContext context) {
@@ -110,7 +111,8 @@ public record PartitionRouter(
         .toList();
   }
 
-  /// Returns for each row the id of its leaf, or of the table that has no partition for it.
+  /// Returns for each row the id of its leaf, or of the partitioned table that has no partition for
+  /// the row.
   int[] descend(TableDescriptor table, Batch rows, EvaluationContext context) {
     int[] found = children(table, rows, context);
     for (Slice slice : group(table, found, false)) {
@@ -124,7 +126,8 @@ public record PartitionRouter(
     return found;
   }
 
-  /// Returns for each row the id of the direct partition that accepts it, or else the table's own.
+  /// Returns for each row the id of the direct partition that accepts it, or the table's own id if
+  /// none does.
   private int[] children(TableDescriptor table, Batch rows, EvaluationContext context) {
     PartitionScheme scheme = trees().scheme(table);
     List<Vector> keys = keys(table, rows, context).columns();
@@ -154,7 +157,7 @@ public record PartitionRouter(
                     .evaluate(rows, layout.ofInvariants(context))));
   }
 
-  /// Returns which of a table's rows violate its partition constraint.
+  /// Returns the positions of the rows that violate the table's partition constraint.
   public BitSet rejected(TableDescriptor table, Batch rows, EvaluationContext context) {
     BitSet rejected = new BitSet(0);
     int child = table.id();

@@ -22,8 +22,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks stored rows before a partition is attached or detached. The reads are part of the DDL
-/// transaction, which therefore cannot commit if another has written such rows meanwhile.
+/// Checks existing rows before a partition is attached or detached. The reads are part of the DDL
+/// transaction, which therefore cannot commit if another transaction has concurrently written
+/// violating rows.
 public record PartitionValidator(Changes changes, EvaluationContext context) {
   /// Returns a leaf of a partition that has a row outside its bounds; null if none has.
   public @Nullable TableDescriptor violating(TableDescriptor partition) {
@@ -46,8 +47,8 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
     return null;
   }
 
-  /// @throws SqlError 23503 if a foreign key to one of a partition's ancestors leads to one of its
-  ///   rows
+  /// @throws SqlError 23503 if a foreign key to one of the partition's ancestors references a row
+  ///     in the partition
   public void requireUnreferenced(TableDescriptor partition) {
     CatalogSnapshot catalog = changes.catalog();
     for (TableDescriptor ancestor : catalog.partitions().ancestors(partition)) {
@@ -93,7 +94,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
                 }));
   }
 
-  /// @param test is given rows as wide as the table, in which the other columns are null
+  /// @param test receives full-width rows in which only `columns` are filled
   private boolean any(TableDescriptor table, List<Integer> columns, Predicate<Batch> test) {
     RelationDescriptor relation = changes.catalog().described(table);
     TableAccess access = new TableAccess(relation, columns, List.of(), Long.MAX_VALUE, null);

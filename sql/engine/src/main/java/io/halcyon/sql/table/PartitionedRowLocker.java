@@ -21,7 +21,7 @@ final class PartitionedRowLocker implements RowLocker {
   private final TableAccess access;
   private final EvaluationContext context;
   private final Map<Integer, RowLocker> lockers = new HashMap<>();
-  // The statement's, once it is detached.
+  // The statement's snapshot, once this locker is detached.
   private @Nullable Long snapshot;
 
   PartitionedRowLocker(

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// and chooses an index for each remaining partition. Nested partitions recurse through {@link
 /// StoredTables}. Owned by the session's thread.
 final class PartitionedScan {
-  /// A merge holds a page of each partition. More are sorted, which can spill.
+  /// A merge holds one page of each partition in memory. More partitions than this are sorted
+  /// instead, which can spill.
   private static final int MERGED_MAX = 128;
 
   private static final int NAMES_SHOWN_MAX = 4;
@@ -59,7 +60,8 @@ final class PartitionedScan {
     this.key = Lists.map(layout.partitionKey(), Comparison::subject);
   }
 
-  /// Adjusts the paths of an equal unpartitioned table for the partitions that constants leave.
+  /// Adjusts the paths of an equivalent unpartitioned table for the partitions that remain after
+  /// pruning by constants.
   List<AccessPath> paths(List<AccessPath> plain) {
     PartitionPruner pruner = new PartitionPruner(scheme, key, null);
     BitSet left = pruner.prune(access.conditions());
@@ -113,7 +115,7 @@ final class PartitionedScan {
             .collect(Collectors.joining(", "));
   }
 
-  /// Returns whether reading partitions one after the other keeps an order.
+  /// Returns whether reading the partitions one after another preserves an order.
   private boolean areInOrder(BitSet positions, List<SortKey> order) {
     return order.isEmpty()
         || positions.cardinality() <= 1
@@ -193,7 +195,8 @@ final class PartitionedScan {
         wanted.columns());
   }
 
-  /// An order needs the index that was planned. Otherwise the partition's own indexes compete too.
+  /// An ordered scan must use the planned index. Otherwise the partition's own indexes are
+  /// candidates too.
   private AccessPath pathIn(ColumnMapping mapping, TableAccess own, AccessPath path) {
     IndexDescriptor index =
         path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE
@@ -240,8 +243,8 @@ final class PartitionedScan {
         path.rowsEach());
   }
 
-  /// Partial aggregates are over the parent's ordinals, so the router groups the rows of a
-  /// partition whose columns are in another order.
+  /// Partial aggregates use the parent's ordinals, so the router groups the rows of a partition
+  /// whose columns are in another order.
   private ShardWork workIn(ColumnMapping mapping, ShardWork work) {
     Ranking ranking = work.ranking();
     return new ShardWork(
@@ -252,7 +255,7 @@ final class PartitionedScan {
         work.samples());
   }
 
-  /// A partition's rows with the hidden columns of its parent.
+  /// Adds the parent's hidden columns to a partition's rows.
   private record Widened(BatchSource source, ColumnMapping mapping, List<Integer> columns)
       implements BatchSource {
     @Override

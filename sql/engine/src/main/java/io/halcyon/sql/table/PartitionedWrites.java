@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the changes of a partitioned table in its leaf partitions, with the contracts of {@link
-/// Triggers}. Rows come and go in the table's own shape. Owned by the session's thread.
+/// Applies DML on a partitioned table to its leaf partitions, with the contracts of {@link
+/// Triggers}. Input and output rows use the partitioned table's column layout. Owned by the
+/// session's thread.
 record PartitionedWrites(Changes changes, TableDescriptor table) {
   private PartitionRouter router() {
     return changes.tables().router();
@@ -50,7 +51,7 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
                   slice.leaf(),
                   router().newRows(slice, rows, changes.context()),
                   proposed -> admission.accept(slice.mapping().toTable(proposed)));
-      // If a trigger has dropped rows, the slice is consecutive and the order still right.
+      // If a trigger has skipped rows, the slice is consecutive, so the order is still correct.
       all.add(captured(Event.INSERT, slice, inserted), row -> slice.places()[row]);
     }
     return done(all).rows();
@@ -126,7 +127,8 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
     }
   }
 
-  /// Triggers see the rows before their own, and may drop any. With them, rows go one by one.
+  /// A trigger sees the effects of earlier rows and may skip any row, so rows are processed one at
+  /// a time if there are triggers.
   private List<Slice> portions(Slice slice) {
     return changes.catalog().routines().betweenRows(table).isEmpty()
         ? List.of(slice)
@@ -135,9 +137,10 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
             .toList();
   }
 
-  /// Deletes rows from one partition and inserts them into another, with the row triggers of both.
+  /// Deletes rows from one partition and inserts them into another, firing the row triggers of
+  /// both.
   ///
-  /// @return all of them as they are now, or none if a trigger has dropped the only one
+  /// @return all the new rows, or no rows if a trigger skipped the only one
   private Batch move(
       TableDescriptor source, Batch old, Slice target, Batch rows, Consumer<Batch> admission) {
     if (triggers()

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Foreign key checks that wait for the end of a statement or transaction. Many are kept, and
-/// handed out, in chunks. Owned by the session's thread.
+/// The foreign key checks that are pending until the end of a statement or transaction. Large
+/// numbers of checks are stored and processed in chunks. Owned by the session's thread.
 final class PendingChecks {
   private static final int CHUNK_CHECKS = 10_000;
 
-  /// @param first stands for all in everything but the values
+  /// @param first the template for all checks of the chunk, which differ only in their values
   private record Chunk(Check first, Supplier<Batch> values) {}
 
   private final Changes changes;
@@ -81,7 +81,7 @@ final class PendingChecks {
     taker.accept(List.copyOf(recent));
   }
 
-  /// Hands out all checks and forgets them, also if one fails.
+  /// Passes all checks to the consumer and then clears them, even if the consumer throws.
   void drain(Consumer<List<Check>> taker) {
     try {
       forEachChunk(taker);

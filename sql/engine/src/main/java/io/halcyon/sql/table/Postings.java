@@ -22,16 +22,16 @@ import java.util.Queue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds rows by the entries of an inverted index: merges the *posting lists* of terms, which are
-/// in the order of the rows' keys, and counts in how many each row is (Zobel and Moffat, "Inverted
-/// files for text search engines", 2006, section 4). The lists are read side by side, a page of
-/// each in one request to every shard. It may name more rows than are searched for, never fewer.
+/// Finds rows through an inverted index. It merges the terms' *posting lists*, which are in primary
+/// key order, and counts how many lists contain each row (Zobel and Moffat, "Inverted files for
+/// text search engines", 2006, section 4). The lists are read together: one request to every shard
+/// fetches a page of each list. The result may contain false positives, but no false negatives.
 ///
 /// Owned by one thread.
 final class Postings {
   private static final int FIRST_PAGE = 128;
 
-  /// Of all lists together.
+  /// The maximum number of buffered entries over all lists.
   private static final int BUFFERED_MAX = 8_192;
 
   private static final int TERM_END = StoredKey.SQL_PREFIX_BYTES + 1 + Long.BYTES;
@@ -41,19 +41,19 @@ final class Postings {
   private final KeyRange within;
   private final double patience;
 
-  // In the order of their keys; without those that have ended or are given up.
+  // The active lists in key order. Exhausted and abandoned lists are removed.
   private final List<Cursor> lists = new ArrayList<>();
   private final Queue<Cursor> ready =
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.rows.element(), b.rows.element()));
   private int needed;
   private int pageRows = FIRST_PAGE;
   private double spent;
-  // The row that was passed last.
+  // The key of the last row that the merge consumed.
   private byte @Nullable [] last;
 
-  /// One posting list.
+  /// A cursor over one posting list.
   private static final class Cursor {
-    // That of rows with too many terms.
+    // Whether this is the list of rows with too many terms. Every row in it is a candidate.
     private final boolean suffices;
     private final Deque<byte[]> rows = new ArrayDeque<>();
     private @Nullable KeyRange rest;
@@ -65,8 +65,8 @@ final class Postings {
     }
   }
 
-  /// @param within the keys of the rows that may be found
-  /// @param patience when it has cost so much, all rows that follow are gone through instead
+  /// @param within the range of primary keys to search
+  /// @param patience the cost after which the search falls back to scanning all remaining rows
   Postings(
       StorageTransaction transaction,
       EntryLayout index,
@@ -87,7 +87,7 @@ final class Postings {
     }
   }
 
-  /// Returns where a bound of rows is in the list of a term.
+  /// Translates a primary key bound to the corresponding position in a term's list.
   private byte[] bound(byte[] term, byte[] ofRows) {
     int prefix = StoredKey.SQL_PREFIX_BYTES;
     if (ofRows.length < prefix || !Arrays.equals(ofRows, 0, prefix, within.start(), 0, prefix)) {
@@ -100,8 +100,8 @@ final class Postings {
             .array());
   }
 
-  /// Returns the key of an entry's row: the same but for its beginning, and for where its trailer
-  /// says that the distribution part is.
+  /// Returns the primary key of an entry's row. The two keys differ only in their prefix and in the
+  /// shard key offset in the trailer.
   private byte[] row(byte[] entry) {
     int prefix = StoredKey.SQL_PREFIX_BYTES;
     ByteBuffer key = ByteBuffer.allocate(entry.length - TERM_END + prefix);
@@ -110,8 +110,8 @@ final class Postings {
     return key.putShort(trailer, (short) (key.getShort(trailer) - (TERM_END - prefix))).array();
   }
 
-  /// Returns the next keys of rows, in their order: points, or at last a range of all that are
-  /// left. None when there are no more.
+  /// Returns the next primary keys in order, as points. After a fallback, returns one range of all
+  /// remaining rows. Returns an empty list at the end.
   List<KeyRange> next(int most) {
     List<byte[]> found = new ArrayList<>();
     while (found.size() < most && !lists.isEmpty()) {
@@ -154,7 +154,7 @@ final class Postings {
     }
   }
 
-  /// Forgets the lists that have ended, and all if too few are left.
+  /// Removes the exhausted lists, and all term lists if too few remain for a match.
   private void tidy() {
     lists.removeIf(list -> list.rows.isEmpty() && list.rest == null);
     if (ofTerms().size() < needed) {
@@ -167,9 +167,9 @@ final class Postings {
     return Lists.filter(lists, list -> !list.suffices);
   }
 
-  /// Takes it that all rows have a term whose list costs more to read than the rows would that it
-  /// could rule out. Any row is in one of the sparsest lists, of as many as may lack it and one
-  /// more.
+  /// Abandons a list that costs more to read than the rows it could eliminate, and assumes that all
+  /// rows have its term. Every matching row is in one of the k + 1 sparsest lists, where k is the
+  /// number of terms that a row may lack.
   private void giveUpDense() {
     List<Cursor> sparseFirst = new ArrayList<>(ofTerms());
     sparseFirst.sort(Comparator.comparingLong(list -> list.passed));
@@ -185,7 +185,8 @@ final class Postings {
     tidy();
   }
 
-  /// Reads on in the lists that are running out; in all, so that they do not one after the other.
+  /// Refills all lists whose buffers are low in one request, so that they do not run empty one
+  /// after another.
   private void read() {
     int each = Math.clamp(BUFFERED_MAX / Math.max(1, lists.size()), 1, pageRows);
     List<Cursor> low =

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the storage which keys DML is about to read and lock, so that they take one round trip
-/// together. Owned by the session's thread.
+/// Announces to the storage layer the keys that DML is about to read and lock, so that they share
+/// one round trip. Owned by the session's thread.
 public final class Prefetches {
-  /// With more rows than this, a statement's round trips do not matter.
+  /// Round trips are negligible for a statement with more rows than this.
   static final int ROWS_MAX = 256;
 
   private final StorageTransaction transaction;
@@ -32,9 +32,9 @@ public final class Prefetches {
     this.isolation = isolation;
   }
 
-  /// Prefetches the rows of the next statements, if they name them by their primary keys.
+  /// Prefetches the rows of a batch of statements, if the statements identify them by primary key.
   ///
-  /// @param runs with the parameters of each statement
+  /// @param runs one context with the parameters of each statement
   public void ofBatch(BoundChange change, TableLayout layout, List<EvaluationContext> runs) {
     IndexMatch match = NamedRow.match(layout, change.source());
     if (match == null) {
@@ -51,9 +51,9 @@ public final class Prefetches {
     fetch(keys, locks.ofPoints(lock, 1) == null ? locks.ofFound(lock) : lock, List.of());
   }
 
-  /// Runs a write whose check of unique keys also fetches the rows that it refers to.
+  /// Runs a write whose uniqueness check also prefetches the parent rows of its foreign keys.
   ///
-  /// @param parentKeys their primary keys
+  /// @param parentKeys supplies the parents' primary keys
   void withParents(Supplier<List<byte[]>> parentKeys, Runnable write) {
     parents = parentKeys;
     try {
@@ -63,7 +63,8 @@ public final class Prefetches {
     }
   }
 
-  /// Keys of unique indexes are about to be read.
+  /// Called before keys of unique indexes are read. Prefetches them together with any pending
+  /// parent keys.
   void beforeRead(List<byte[]> keys, @Nullable RowLock lock) {
     List<byte[]> referenced = parents == null ? List.of() : parents.get();
     parents = null;
@@ -72,7 +73,7 @@ public final class Prefetches {
     }
   }
 
-  /// Rows of several tables are about to be locked for foreign keys.
+  /// Prefetches the parent rows in several tables that foreign key checks are about to lock.
   void ofParents(List<byte[]> keys) {
     fetch(List.of(), null, keys);
   }
@@ -91,7 +92,7 @@ public final class Prefetches {
     transaction.prefetch(reads, wanted);
   }
 
-  /// Releases what no statement will ask for any more.
+  /// Releases unused prefetched locks after the last statement of the batch.
   void statementEnded() {
     batchedStatements = Math.max(0, batchedStatements - 1);
     if (locked && batchedStatements == 0) {
@@ -100,7 +101,7 @@ public final class Prefetches {
     }
   }
 
-  /// A rollback to a savepoint has ended the batch, and released its locks.
+  /// Ends the batch after a rollback to a savepoint, which has already released its locks.
   public void rolledBack() {
     batchedStatements = 0;
   }

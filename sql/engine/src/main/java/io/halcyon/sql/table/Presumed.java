@@ -13,10 +13,10 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement has taken for granted without asking, so that its commit has to find it so
-/// (docs/internals/two-phase-commit.md#blind-writes): that keys of unique indexes are vacant, or
-/// that a row is there. Only for a statement that is a transaction by itself: its client hears
-/// nothing before the commit. Owned by the session's thread.
+/// Performs blind writes, which skip a read and add a precondition that the commit checks instead
+/// (docs/internals/two-phase-commit.md#blind-writes). The precondition is that unique keys are
+/// absent, or that a row exists. Only an autocommit statement may write blindly, because its client
+/// receives no result before the commit. Owned by the session's thread.
 public final class Presumed {
   private final StorageTransaction transaction;
   private final IntSupplier rowVersion;
@@ -30,7 +30,7 @@ public final class Presumed {
     this.transaction = transaction;
   }
 
-  /// Lets the next write presume; the transaction has written nothing so far.
+  /// Allows the next write to be blind. The transaction must not have written anything yet.
   public void allow() {
     allowed = true;
   }
@@ -39,18 +39,19 @@ public final class Presumed {
     allowed = false;
   }
 
-  /// Returns false if the keys have to be read.
+  /// Tries to make the absence of unique keys a commit precondition. Returns false if the caller
+  /// has to read the keys.
   boolean vacant(List<Wanted> wanted) {
     boolean done = allowed && transaction.presumeVacant(Lists.map(wanted, Wanted::key));
-    // Later ones may be among the transaction's own.
+    // Later keys could collide with the transaction's own writes.
     allowed = false;
     vacant = done ? wanted : vacant;
     return done;
   }
 
-  /// Makes an update or a deletion without reading, if it is of one row that can be changed so.
+  /// Tries to update or delete a single row without reading it.
   ///
-  /// @return false if nothing was done
+  /// @return false if nothing was written
   boolean row(
       BoundChange change, TableLayout layout, CatalogSnapshot catalog, EvaluationContext context) {
     boolean may = allowed;
@@ -84,25 +85,25 @@ public final class Presumed {
     return done;
   }
 
-  /// Returns the row of `RETURNING` of a patch that has committed; null if there is none.
+  /// Returns the `RETURNING` row of a committed patch; null if there is none.
   public @Nullable Batch returned() {
     return returning == null ? null : returning.returning(transaction.patchAnswer());
   }
 
-  /// Returns whether a row is presumed to be there.
+  /// Returns whether the commit has the precondition that a row exists.
   public boolean anyRow() {
     return patched;
   }
 
-  /// Returns whether any keys are presumed vacant and have not been looked at since.
+  /// Returns whether any keys are assumed to be absent and have not been checked since.
   public boolean anyVacant() {
     return !vacant.isEmpty();
   }
 
-  /// Looks at the keys after all, and forgets them.
+  /// Reads the keys that were assumed to be absent, and clears them.
   ///
-  /// @param snapshot of another transaction
-  /// @return the error for the first that is there; null if none is
+  /// @param snapshot another transaction to read in
+  /// @return the unique violation for the first key that exists; null if none exists
   public @Nullable SqlError check(StorageTransaction snapshot) {
     List<Wanted> wanted = vacant;
     vacant = List.of();

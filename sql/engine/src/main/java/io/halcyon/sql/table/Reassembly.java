@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
-/// Puts rows that were processed partition by partition back into the order of their batch. Owned
-/// by one thread.
+/// Restores the original batch order of rows that were processed partition by partition. Owned by
+/// one thread.
 final class Reassembly {
   private final List<Batch> parts = new ArrayList<>();
-  // Maps a row's place in the batch to its place among all parts.
+  // Maps a row's position in the original batch to its position in the concatenated parts.
   private final Map<Integer, Integer> order = new TreeMap<>();
 
-  /// @param places gives the place in the batch of each of these rows
+  /// @param places returns each row's position in the original batch
   void add(Batch rows, IntUnaryOperator places) {
     parts.add(rows);
     for (int row = 0; row < rows.size(); row++) {
@@ -24,7 +24,7 @@ final class Reassembly {
     }
   }
 
-  /// Returns the places of the rows that were added, ascending.
+  /// Returns the original positions of the added rows, ascending.
   int[] places() {
     return order.keySet().stream().mapToInt(Integer::intValue).toArray();
   }

@@ -17,24 +17,24 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Looks whether rows that are stored meet a foreign key that nobody has obeyed so far. Keeps no
-/// more than a batch in memory, deferred or not. Owned by one thread.
+/// Validates existing rows against a foreign key that was not enforced before. It holds at most one
+/// batch in memory, even if the constraint is deferred. Owned by one thread.
 ///
-/// @param catalog has the key
-/// @param layouts of its tables, with those indexes that can be searched
+/// @param catalog contains the foreign key
+/// @param layouts returns table layouts with only the indexes that can be searched
 record ReferenceCheck(
     CatalogSnapshot catalog,
     LongFunction<TableLayout> layouts,
     KnownStatistics statistics,
     EvaluationContext context) {
 
-  /// Returns the keys of the rows that may be referred to.
+  /// Returns the key range of the referenced table's rows.
   KeyRange parents(ForeignKeyDescriptor key) {
     return layouts.apply(key.table()).rows().all();
   }
 
-  /// @throws io.halcyon.sql.error.SqlError 23503 if the snapshot has a row with the values of one
-  ///   of these, and no parent for it
+  /// @throws io.halcyon.sql.error.SqlError 23503 if the snapshot has a child with the foreign key
+  ///     values of one of `rows`, but no parent for it
   void requireParents(
       StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
     StoredTables tables =
@@ -55,7 +55,7 @@ record ReferenceCheck(
     checks.committing(context);
   }
 
-  /// Requires that all rows have their parents.
+  /// Checks that every row of the child table has its parent.
   void requireAll(StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
     TableLayout layout = layouts.apply(child.id());
     RowSource.forEach(
@@ -66,9 +66,9 @@ record ReferenceCheck(
         rows -> requireParents(snapshot, child, key, rows));
   }
 
-  /// Requires that no row has lost its parent between two snapshots.
+  /// Checks that no row has lost its parent between two snapshots.
   ///
-  /// @param changed keys of rows that have changed in between, of any tables
+  /// @param changed the keys of the rows that changed in between, in any table
   void requireKept(
       List<byte[]> changed,
       StorageTransaction before,
@@ -85,7 +85,7 @@ record ReferenceCheck(
         was -> requireParents(after, child, key, referring(child, key, parent.table(), was)));
   }
 
-  /// Returns a row for each of some parents that refers to it, where there can be one.
+  /// Builds a synthetic child row for each parent that can be referenced.
   private Batch referring(
       TableDescriptor child, ForeignKeyDescriptor key, TableDescriptor parent, Batch parents) {
     List<@Nullable Object[]> rows = new ArrayList<>();

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Where the row that a foreign key refers to must be.
+/// The unique index entry that a foreign key's parent row must have.
 ///
-/// @param table id of the referenced table, or of its leaf partition for the row
-/// @param index number of that table's unique index
+/// @param table the id of the referenced table, or of the leaf partition for the row
+/// @param index the number of that table's unique index
 record ReferencedEntry(int table, int index, byte[] key) {
   /// Returns null if no row can have the values.
   static @Nullable ReferencedEntry of(

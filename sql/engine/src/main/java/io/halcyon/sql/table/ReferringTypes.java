@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Of which types the columns of a foreign key and those that it refers to may be: of the same, or
-/// of two whose values are equal where they stand for the same. Stateless.
+/// Type compatibility and value conversion between referencing and referenced columns. The types
+/// must be the same, or belong to one family whose values compare equal across types. Stateless.
 public final class ReferringTypes {
   private static final List<Set<SqlType>> FAMILIES =
       List.of(Set.of(Types.INT2, Types.INT4, Types.INT8), Set.of(Types.TEXT, Types.VARCHAR));
@@ -29,7 +29,8 @@ public final class ReferringTypes {
                 .anyMatch(family -> family.contains(one) && family.contains(other)));
   }
 
-  /// Returns a value of one column as the other column's type has it; null if that has none such.
+  /// Converts a value to the type of the column on the other side; null if that type cannot
+  /// represent it.
   static @Nullable Object of(SqlType type, Object value) {
     return switch (value) {
       case Integer number when type.equals(Types.INT8) -> number.longValue();
@@ -40,9 +41,9 @@ public final class ReferringTypes {
     };
   }
 
-  /// Returns a value of one column as it is stored in the other.
+  /// Converts a value for assignment to the column on the other side.
   ///
-  /// @throws SqlError if it does not fit
+  /// @throws SqlError if the value does not fit
   static @Nullable Object stored(
       ColumnDescriptor column, @Nullable Object value, EvaluationContext context) {
     if (value == null) {

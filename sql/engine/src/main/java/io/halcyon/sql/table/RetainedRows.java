@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Keeps changed rows for foreign keys and triggers that need them later: the first in memory, the
-/// others on disk. Owned by the session's thread.
+/// Retains modified rows for foreign keys and triggers that need them later. The first rows stay in
+/// memory and the rest spill to disk. Owned by the session's thread.
 final class RetainedRows implements AutoCloseable {
-  /// Of the work that waits for a batch on disk.
+  /// The memory overhead of the pending work for a spilled batch.
   private static final int HANDLE_BYTES = 128;
 
   private final StorageTransaction transaction;
@@ -33,7 +33,7 @@ final class RetainedRows implements AutoCloseable {
     this.encoded = new SpillingMap(transaction);
   }
 
-  /// Returns what gives the rows back, until this is closed.
+  /// Retains rows, and returns a supplier of them that is valid until {@link #close}.
   Supplier<Batch> retain(Batch rows, Supplier<List<SqlType>> columns) {
     long bytes = Footprint.of(rows);
     List<SqlType> types = memoryBytes + bytes > transaction.spillBytes() ? columns.get() : null;
@@ -49,9 +49,9 @@ final class RetainedRows implements AutoCloseable {
     return () -> RowsCodec.read(types, new ByteSource(Objects.requireNonNull(encoded.get(key))));
   }
 
-  /// Accounts for per-row state that cannot go to disk.
+  /// Accounts for per-row state that cannot spill.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for it
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory cannot be reserved
   void inMemory(long bytes) {
     memoryBytes += bytes;
     if (memoryBytes > transaction.spillBytes()) {
@@ -59,7 +59,7 @@ final class RetainedRows implements AutoCloseable {
     }
   }
 
-  /// Drops all rows; it may be used again.
+  /// Discards all rows. The object can be reused afterwards.
   @Override
   public void close() {
     encoded.close();

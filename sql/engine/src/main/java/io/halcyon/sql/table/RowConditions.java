@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What each row of a table must meet by itself: its columns' domains, `NOT NULL`, and `CHECK`.
-/// Owned by one thread.
+/// Checks the single-row constraints of a table: column domains, `NOT NULL` and `CHECK`. Owned by
+/// one thread.
 public final class RowConditions {
   private final TableDescriptor table;
   private final String schema;
@@ -33,8 +33,8 @@ public final class RowConditions {
 
   private record Check(CheckDescriptor constraint, CompiledExpression condition) {}
 
-  /// @param columns whose domains and `NOT NULL` count
-  /// @param counted which checks do
+  /// @param columns selects the columns whose domain and `NOT NULL` are checked
+  /// @param counted selects the `CHECK` constraints
   RowConditions(
       TableLayout layout,
       String schema,
@@ -66,12 +66,12 @@ public final class RowConditions {
     }
   }
 
-  /// Returns those of rows that are written.
+  /// Returns a checker of all constraints, for rows that are written.
   public static RowConditions all(TableLayout layout, String schema, EvaluationContext context) {
     return new RowConditions(layout, schema, context, _ -> true, _ -> true);
   }
 
-  /// Requires them of rows that are about to be written.
+  /// Checks rows that are about to be written.
   public void require(Batch rows) {
     Flaw flaw = flaw(rows);
     if (flaw == null) {
@@ -84,7 +84,7 @@ public final class RowConditions {
     throw error(flaw, message).withDetail(failing(table, rows, flaw.row(), context));
   }
 
-  /// Requires them of rows that were there before a change of the schema.
+  /// Checks existing rows during a schema change.
   void requireOfStored(Batch rows) {
     Flaw flaw = flaw(rows);
     if (flaw != null) {
@@ -96,10 +96,10 @@ public final class RowConditions {
     }
   }
 
-  /// @param name of the check, or else of the column that is NULL
+  /// @param name the name of the `CHECK` constraint, or of the column that is NULL
   private record Flaw(int row, String name, boolean ofCheck) {}
 
-  /// Returns the first that is found; that of a domain is thrown.
+  /// Returns the first violation found, or null. A domain violation is thrown instead.
   private @Nullable Flaw flaw(Batch rows) {
     domains.forEach(
         (ordinal, check) -> check.require(rows.columns().get(ordinal), rows.size(), context));
@@ -125,7 +125,8 @@ public final class RowConditions {
     return null;
   }
 
-  /// @param message with places for the names of the flaw and of the table
+  /// @param message a format string that takes the constraint or column name, and then the table
+  ///     name
   private SqlError error(Flaw flaw, String message) {
     String text = message.formatted(flaw.name(), table.name());
     return flaw.ofCheck()

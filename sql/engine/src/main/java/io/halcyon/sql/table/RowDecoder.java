@@ -27,19 +27,20 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Makes batches of the entries that a {@link RowSource} has read, and reads the {@linkplain
-/// ValuesApart values that are apart}. Batches are as wide as the relation; columns that are not
-/// needed are NULL. Owned by one thread.
+/// Decodes the entries that a {@link RowSource} has read into batches, and fetches their
+/// {@linkplain ValuesApart out-of-line values}. Batches have all columns of the relation; columns
+/// that are not needed are NULL. Owned by one thread.
 final class RowDecoder {
   private final StorageTransaction transaction;
   private final EntryLayout rows;
   private final int width;
   private final EvaluationContext context;
   private final boolean raw;
-  // By ordinal, where a column is among those that are decoded; -1 for none.
+  // The output slot of each column by ordinal; -1 if the column is not decoded.
   private final int[] slots;
 
-  /// @param needed by ordinal; the one behind the table's is for the rows as they are stored
+  /// @param needed the ordinals to decode; the ordinal after the table's last column selects the
+  ///     row's stored value
   RowDecoder(
       StorageTransaction transaction,
       EntryLayout rows,
@@ -59,17 +60,17 @@ final class RowDecoder {
     return ValuesApart.any(value) && !rows.apart().among(value, slots).isEmpty();
   }
 
-  /// Returns the columns that are needed, of entries that hold them.
+  /// Decodes the needed columns from entries that contain them.
   Batch decoded(EntryLayout index, Page page) {
     return decoded(index, page, slots, (ordinal, value) -> read(ordinal, value, page.lock()));
   }
 
-  /// Returns only the columns of the primary key, of the entries of another index.
+  /// Decodes only the primary key columns from the entries of a secondary index.
   Batch keyColumns(EntryLayout index, Page page) {
     return columns(index, page, Lists.map(rows.parts(), EntryLayout.KeyPart::ordinal));
   }
 
-  /// Returns only some columns, which the entries of another index hold.
+  /// Decodes only the given columns, which the index's entries must contain.
   Batch columns(EntryLayout index, Page page, Collection<Integer> ordinals) {
     int[] wanted = new int[slots.length];
     Arrays.fill(wanted, -1);
@@ -77,12 +78,12 @@ final class RowDecoder {
     return decoded(index, page, wanted, (_, _) -> null);
   }
 
-  /// Returns the first row of a page, or none if it does not meet some conditions. What it has
-  /// apart is read only when it comes to that.
+  /// Returns the first row of a page, or an empty batch if the row fails the predicates.
+  /// Out-of-line values are fetched only when they are needed.
   Batch met(Page page, Conjunction conditions) {
     Map<Integer, Pointer> unread = rows.apart().among(page.values().getFirst(), slots);
     Batch row = decoded(rows, page.first(1), slots, (_, _) -> null);
-    // The values of the row before are kept by now, or gone.
+    // The previous row's values have been accounted for or released by now.
     context.room().evaluating(row);
     Batch[] loaded = {row};
     Batch met =
@@ -109,7 +110,7 @@ final class RowDecoder {
     return new Batch(1, columns);
   }
 
-  /// @param lock of the row, which may then be newer than the snapshot
+  /// @param lock the row's lock, if any; a locked row may be newer than the snapshot
   private Object read(int ordinal, Pointer value, @Nullable RowLock lock) {
     context.room().made(value.length());
     return rows.apart()

@@ -22,18 +22,19 @@ import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Turns entries of an index into the rows that are wanted: decodes the columns that are needed,
-/// gets the rows themselves where an entry does not hold them, checks the conditions, locks. Owned
-/// by one thread.
+/// Turns index entries into result rows. It decodes the needed columns, fetches the table rows if
+/// the index does not cover them, evaluates the predicates and takes locks. Owned by one thread.
 final class RowSource implements BatchSource {
-  /// Shards search for rows to change if at most one of so many has met the conditions so far: each
-  /// that they find is read a second time.
+  /// The search for rows to modify is pushed down only if at most one in this many rows has matched
+  /// so far, because each match is then read a second time.
   private static final int SEARCHED_PER_ROW_MIN = 8;
 
-  /// A keyset predicate drops a few entries at the start of a page; shards follow so many more.
+  /// A keyset predicate drops a few entries at the start of a page, so shards prefetch the rows of
+  /// this many extra entries.
   private static final int JOINED_SPARE = 4;
 
-  /// Of entries that the sieve may drop, shards follow so many if there is no limit.
+  /// The number of rows that shards prefetch for a scan without a limit, if index condition
+  /// pushdown may drop entries.
   private static final int SIEVED_JOINED_MAX = 24;
 
   private final StorageTransaction transaction;
@@ -51,15 +52,16 @@ final class RowSource implements BatchSource {
   private @Nullable RowLocker locker;
   private boolean shardsHelp;
   private ShardWork work = ShardWork.NONE;
-  // Made when a range turns out to be long: that costs more than a short one does.
+  // Created only when a range turns out to be long, because the setup costs more than reading a
+  // short range.
   private @Nullable ShardRows shards;
   private Conjunction leftToCheck = Conjunction.TRUE;
-  // Raised once the rows before the one that has failed have been taken.
+  // An error that is raised after the rows before the failing row have been returned.
   private @Nullable SqlError failure;
   private boolean atShards;
   private boolean shardsSearch;
   private @Nullable ShardSearch search;
-  // Reads the rows that shards have named.
+  // Reads the rows whose keys the shards returned.
   private @Nullable EntrySource found;
   private DoublePredicate goesOn = _ -> true;
   private Runnable onClose = () -> {};
@@ -67,12 +69,12 @@ final class RowSource implements BatchSource {
   private boolean started;
   private long examined;
   private long passed;
-  // Up to so many rows are fetched only as far as they are still missing.
+  // If nonzero, rows are fetched only as far as needed to reach this count.
   private long limit;
 
-  // Entries whose rows were too large to be read with those before them.
+  // Entries whose rows did not fit in the previous fetch.
   private EntrySource.@Nullable Page unfetched;
-  // What is left of a page behind a row that was taken by itself.
+  // The rest of a page after a row that was decoded separately.
   private EntrySource.@Nullable Page undecoded;
 
   RowSource(
@@ -106,7 +108,7 @@ final class RowSource implements BatchSource {
     entries.hint(new RowHint(layout.rowKeyMapping(index), (int) rows));
   }
 
-  /// Hands out rows of a table with all their columns, in the order of the ranges.
+  /// Passes the table's rows, with all columns, to a consumer in the order of the ranges.
   static void forEach(
       StorageTransaction transaction,
       TableLayout layout,
@@ -123,7 +125,8 @@ final class RowSource implements BatchSource {
     }
   }
 
-  /// Lets shards evaluate what is left of long ranges; rows come in no order then.
+  /// Enables pushdown for the remainder of long ranges. Rows are then returned in no particular
+  /// order.
   RowSource withShards(ShardWork work) {
     this.shardsHelp = !fetches && !raw && access.lock() == null;
     this.shardsSearch = !shardsHelp && index.index().primary();
@@ -131,9 +134,9 @@ final class RowSource implements BatchSource {
     return this;
   }
 
-  /// Spares it the rows of entries that show by themselves that they are not wanted.
+  /// Enables index condition pushdown, which skips the row fetch for entries that fail a predicate.
   ///
-  /// @param match bounds the keys that it reads
+  /// @param match the bounds of the scanned keys
   RowSource sieved(IndexMatch match) {
     if (fetches && access.conditions().size() > match.equal().size()) {
       List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
@@ -149,13 +152,14 @@ final class RowSource implements BatchSource {
     return this;
   }
 
-  /// Makes it end early when it is told to, as {@link io.halcyon.sql.access.Tables#openWhile}.
+  /// Makes the scan stop when the callback returns false, as in {@link
+  /// io.halcyon.sql.access.Tables#openWhile}.
   RowSource onlyWhile(DoublePredicate goesOn) {
     this.goesOn = goesOn;
     return this;
   }
 
-  /// Makes it lock the rows that meet the conditions, unless they were locked as they were read.
+  /// Makes the scan lock the matching rows, unless they were locked when they were read.
   RowSource lockedBy(RowLocker locker) {
     this.locker = locker;
     return this;
@@ -179,8 +183,8 @@ final class RowSource implements BatchSource {
     return shards;
   }
 
-  /// Returns more rows that shards have evaluated, after having had them begin with the rest of a
-  /// long range; null if there are none.
+  /// Returns the next rows that shards have evaluated, and starts a pushdown for the rest of a long
+  /// range if needed. Returns null if there are no such rows.
   private @Nullable Batch fromShards() {
     if (!atShards) {
       KeyRange rest = entries.longRest();
@@ -239,7 +243,8 @@ final class RowSource implements BatchSource {
     }
   }
 
-  /// Returns entries that hold all columns that are needed; none if the sieve has left none.
+  /// Returns a page of entries that contain all needed columns. The page is empty if index
+  /// condition pushdown dropped all entries.
   private EntrySource.@Nullable Page nextFetched() {
     EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
     if (page == null) {
@@ -265,8 +270,8 @@ final class RowSource implements BatchSource {
     return whole;
   }
 
-  /// Returns those of the first rows of a page that meet the conditions. One that needs values
-  /// which are apart is taken by itself.
+  /// Decodes the leading rows of a page and returns those that match. A row that needs out-of-line
+  /// values is processed separately.
   private Batch met(EntrySource.Page page) {
     int count = 0;
     while (count < page.keys().size() && !decoder.needsValuesApart(page.values().get(count))) {
@@ -316,7 +321,7 @@ final class RowSource implements BatchSource {
     }
   }
 
-  /// Returns more of the rows that shards have only named.
+  /// Returns the next keys that shards have returned without their rows.
   private List<KeyRange> named() {
     if (search == null) {
       return shards == null ? List.of() : KeyRange.points(shards.passedOver());
@@ -334,7 +339,7 @@ final class RowSource implements BatchSource {
     return new Batch(rows.size(), columns);
   }
 
-  /// Returns the rows that entries belong to.
+  /// Fetches the table rows of index entries.
   private EntrySource.Page fetched(EntrySource.Page page) {
     int count =
         (int) Math.min(page.keys().size(), passed < limit ? limit - passed : Long.MAX_VALUE);
@@ -348,7 +353,8 @@ final class RowSource implements BatchSource {
         present.add(key);
         values.add(value);
       } else if (!transaction.hasWritten(key)) {
-        // Under READ COMMITTED it may have removed a later version, with other entries.
+        // Under READ COMMITTED the transaction may have deleted a later version of the row, which
+        // had other entries.
         throw new SqlError(
             SqlState.DATA_CORRUPTED,
             "index \"%s\" has an entry without a row".formatted(index.index().name()));

@@ -26,21 +26,21 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What one statement that changes a table's schema needs done with the rows: all its actions
-/// together, so that each row is read once. Most of it follows from comparing the table before and
-/// after. As phase 3 of PostgreSQL's `ALTER TABLE`. Immutable.
+/// Describes the work that one DDL statement requires on a table's rows. All actions of the
+/// statement are combined, so that each row is read once. Most of the plan is derived by comparing
+/// the table before and after. It corresponds to phase 3 of PostgreSQL's `ALTER TABLE`. Immutable.
 ///
-/// @param before the table as the statement has found it
-/// @param catalog as the statement has left it
-/// @param rewrite null if the rows stay where they are
+/// @param before the table before the statement
+/// @param catalog the catalog after the statement
+/// @param rewrite null if the table is not rewritten
 public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rewrite rewrite) {
 
-  /// How rows are written anew.
+  /// Describes a table rewrite.
   ///
-  /// @param values of columns that are new or of another type, by their ids, over the row as it
-  ///   was. Other columns keep theirs, or are NULL
-  /// @param converted ids of those of them whose values may stand for something else than before
-  /// @param repeatable whether the same row always comes to the same values
+  /// @param values expressions over the old row for the new or retyped columns, by column id. Other
+  ///     columns keep their values, or are NULL
+  /// @param converted the ids of those columns whose values may change their meaning
+  /// @param repeatable whether the same row always produces the same values
   public record Rewrite(
       Map<Integer, BoundExpression> values, Set<Integer> converted, boolean repeatable) {
     public Rewrite {
@@ -52,7 +52,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   /// A foreign key with the table that has it.
   public record Reference(TableDescriptor child, ForeignKeyDescriptor key) {}
 
-  /// Returns the table as the statement has left it.
+  /// Returns the table after the statement.
   public TableDescriptor after() {
     return catalog.table(before.table().id());
   }
@@ -61,12 +61,13 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     return catalog.schemaName(after().schema());
   }
 
-  /// Returns whether the rows need not be looked at.
+  /// Returns whether no row has to be read.
   public boolean isNone() {
     return built().isEmpty() && !hasConditions() && references().isEmpty();
   }
 
-  /// Returns whether there is more to do than the references that are checked {@link #last}.
+  /// Returns whether a pass over the rows is needed, in addition to the foreign keys that are
+  /// checked {@link #last}.
   public boolean isPass() {
     return !after().partitioned()
         && (!built().isEmpty() || hasConditions() || !followed().isEmpty());
@@ -77,7 +78,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         || after().checks().stream().anyMatch(this::checks);
   }
 
-  /// Returns the numbers of the indexes that get entries.
+  /// Returns the numbers of the indexes to build.
   public List<Integer> built() {
     return after().indexes().stream()
         .map(IndexDescriptor::number)
@@ -85,13 +86,14 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         .toList();
   }
 
-  /// Returns those of them whose keys differ from row to row because they did before.
+  /// Returns the indexes to build that need no uniqueness check, because their keys were already
+  /// distinct.
   Set<Integer> distinct() {
     Set<Integer> distinct = new HashSet<>();
     for (IndexDescriptor index : after().indexes()) {
       IndexDescriptor old = before.table().indexNumbered(index.number());
       boolean same = old != null && old.id() == index.id() && index.predicate() == null;
-      // Who writes rows anew as they are may be mending an index that has let duplicates pass.
+      // A rewrite that changes no values may be repairing an index that has admitted duplicates.
       boolean trusted = index.primary() || rewrite == null || !rewrite.values().isEmpty();
       if (same
           && trusted
@@ -117,7 +119,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         || (column.notNull() && (old == null ? column.missing() == null : !old.notNull()));
   }
 
-  /// Returns whether a condition is to be checked.
+  /// Returns whether a `CHECK` constraint has to be validated.
   boolean checks(CheckDescriptor check) {
     return check.validated()
         && (rewrite != null
@@ -125,7 +127,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
                 .noneMatch(old -> old.id() == check.id() && old.validated()));
   }
 
-  /// Returns a column as it was; null if it is new.
+  /// Returns a column's old descriptor; null if the column is new.
   @Nullable ColumnDescriptor old(int column) {
     return before.table().columns().stream()
         .filter(old -> old.id() == column)
@@ -133,7 +135,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         .orElse(null);
   }
 
-  /// Returns the foreign keys that are not known to hold, also those of other tables.
+  /// Returns the foreign keys that need validation, including those of other tables.
   private List<Reference> references() {
     TableDescriptor table = after();
     List<Reference> found = new ArrayList<>();
@@ -166,19 +168,19 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     return rewrite == null && old(column) == null && after().columnById(column).missing() == null;
   }
 
-  /// Returns the foreign keys that are checked row by row: both sides are stored as they will stay.
+  /// Returns the foreign keys that are validated row by row during the pass, because both sides are
+  /// already in their final storage.
   List<ForeignKeyDescriptor> followed() {
     return references().stream().filter(this::isFollowed).map(Reference::key).toList();
   }
 
-  /// Returns the exclusion constraints that are not known to hold; they are checked when all else
-  /// is done.
+  /// Returns the exclusion constraints that need validation. They are checked after the pass.
   public List<IndexDescriptor> exclusions() {
     return Lists.filter(
         after().indexes(), index -> index.excludes() && built().contains(index.number()));
   }
 
-  /// Returns the foreign keys that can be checked only when all else is done.
+  /// Returns the foreign keys that can be validated only after the pass.
   public List<Reference> last() {
     return references().stream().filter(reference -> !isFollowed(reference)).toList();
   }
@@ -190,7 +192,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         && !(key.table() == after().id() && built().contains(key.index()));
   }
 
-  /// Returns the ids of all tables whose rows count.
+  /// Returns the ids of all tables whose rows the work depends on.
   public SortedSet<Integer> tables() {
     SortedSet<Integer> ids = new TreeSet<>(Set.of(after().id()));
     for (Reference reference : references()) {
@@ -203,13 +205,13 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     return ids;
   }
 
-  /// Returns how many numbers are needed if the entries are made beside a transaction: one for the
-  /// table or for each index, and one for a ledger (see {@link Draft}).
+  /// Returns how many shadow storage ids an online backfill needs: one for the table or for each
+  /// index, and possibly one for a ledger (see {@link Draft}).
   public int draftCount() {
     return rewrite == null ? built().size() : rewrite.repeatable() ? 1 : 2;
   }
 
-  /// Returns the table with its new entries under drafts.
+  /// Returns the table with its new entries under the given shadow storage ids.
   public TableDescriptor storedUnder(List<Integer> drafts) {
     if (rewrite != null) {
       return after().stored(drafts.getFirst());
@@ -223,7 +225,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     return table;
   }
 
-  /// Returns a digest of all that the work of the same statement depends on in a catalog from
+  /// Returns a digest of everything that the statement's backfill depends on in a catalog from
   /// before the statement.
   public String digest(CatalogSnapshot committed) {
     MessageDigest digest = EntryDigest.sha256();
@@ -240,7 +242,8 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     for (int id : ids) {
       Descriptor object = committed.find(id);
       if (object != null) {
-        // A table's version alone grows when a foreign key comes to refer to it, or rights change.
+        // A table's version is ignored: it also grows when a new foreign key references the table
+        // or privileges change.
         digest.update(
             DescriptorCodec.format(
                 object instanceof TableDescriptor table ? table.unversioned() : object));
@@ -249,7 +252,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     new PinnedFunctions(catalog)
         .meaning(after())
         .forEach(each -> digest.update(each.getBytes(StandardCharsets.UTF_8)));
-    // What a constant default has come to may differ from one run of the statement to the next.
+    // The value of a constant default may differ between two runs of the statement.
     after()
         .columns()
         .forEach(

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads rows for a {@link RowWork}, checks them, and makes of them what they are to be. Who uses
-/// it decides at which snapshots, and where they are written to. Owned by one thread.
+/// Reads, validates and converts the rows for a {@link RowWork}. The caller chooses the snapshots
+/// and writes the results. Owned by one thread.
 public final class RowWorker {
   private final RowWork work;
   private final TableLayout source;
@@ -37,18 +37,18 @@ public final class RowWorker {
   private final EvaluationContext context;
   private final RowConditions conditions;
 
-  /// Searches no index that still lacks rows.
+  /// Uses no index that is still being built.
   private final ReferenceCheck references;
 
   private final ReferenceCheck lastReferences;
   private final List<ForeignKeyDescriptor> followed;
   private final Map<Integer, CompiledExpression> values = new HashMap<>();
 
-  /// The columns that are read, by their places.
+  /// The ordinals of the columns that are read.
   private final List<Integer> needed;
 
-  /// @param table as it is to be stored
-  /// @param layouts makes those of tables in the work's catalog
+  /// @param table the table with its final storage ids
+  /// @param layouts builds the layout of a table in the plan's catalog
   public RowWorker(
       RowWork work,
       TableDescriptor table,
@@ -127,25 +127,27 @@ public final class RowWorker {
     return context;
   }
 
-  /// Returns the keys of all rows as they were.
+  /// Returns the key range of the source rows.
   public KeyRange rows() {
     return source.rows().all();
   }
 
-  /// Returns the keys of all rows whose changes count: the table's, and those that it refers to.
+  /// Returns the key ranges whose concurrent changes matter: the table's rows and the rows of the
+  /// tables that it references.
   public List<KeyRange> watched() {
     List<KeyRange> ranges = new ArrayList<>(List.of(rows()));
     followed.forEach(key -> ranges.add(references.parents(key)));
     return ranges;
   }
 
-  /// Returns a key before which no shard has many more than so many rows of a range; null if that
-  /// holds of its end.
+  /// Returns the end key of a chunk of the range in which no shard has many more than `rows` rows;
+  /// null if the whole range is such a chunk.
   public byte @Nullable [] stride(StorageTransaction snapshot, KeyRange range, int rows) {
     return Strides.of(source.rows(), snapshot, range, rows);
   }
 
-  /// Hands out rows as they were, in no order. Columns that are not needed are NULL.
+  /// Passes the source rows to a consumer, in no particular order. Columns that are not needed are
+  /// NULL.
   public void read(StorageTransaction snapshot, List<KeyRange> ranges, Consumer<Batch> taker) {
     RelationDescriptor relation = source.table().relation(work.schema());
     TableAccess access = new TableAccess(relation, needed, List.of(), Long.MAX_VALUE, null);
@@ -164,12 +166,12 @@ public final class RowWorker {
     }
   }
 
-  /// Returns the key of one of some rows that were read.
+  /// Returns the primary key of a source row.
   byte[] key(Batch rows, int row) {
     return source.rows().key(rows.row(row), new @Nullable Object[0]);
   }
 
-  /// Returns what rows that were read come to, as wide as the table will be.
+  /// Converts source rows to the columns of the new table.
   Batch converted(Batch rows) {
     if (work.rewrite() == null) {
       return rows;
@@ -189,9 +191,9 @@ public final class RowWorker {
     return Generated.fill(target, new Batch(rows.size(), columns), context);
   }
 
-  /// Returns what rows come to that were read in a snapshot.
+  /// Converts and validates source rows that were read in a snapshot.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if one of them may not be there
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public Batch checked(Batch rows, StorageTransaction snapshot) {
     Batch made = converted(rows);
     conditions.requireOfStored(made);
@@ -199,7 +201,7 @@ public final class RowWorker {
     return made;
   }
 
-  /// Requires that no row refers to what is no more in some rows that have changed.
+  /// Checks that no row references a parent key that the changed rows no longer have.
   ///
   /// @param changed keys of any of the {@link #watched} rows
   void requireParentsKept(
@@ -207,8 +209,8 @@ public final class RowWorker {
     followed.forEach(key -> references.requireKept(changed, before, after, target.table(), key));
   }
 
-  /// Checks the constraints that are left to the end, in a transaction that sees all that was
-  /// written.
+  /// Validates the constraints that are checked after the pass. The transaction must see all
+  /// written entries.
   public void requireLast(StorageTransaction transaction) {
     work.exclusions()
         .forEach(

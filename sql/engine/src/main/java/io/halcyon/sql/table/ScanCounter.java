@@ -4,21 +4,22 @@ import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
 
-/// Counts one scan, whether the router or the shards read its rows. Owned by one thread.
+/// Collects the statistics of one scan, whether the router or the shards read its rows. Owned by
+/// one thread.
 interface ScanCounter {
   ScanCounter NONE = new ScanCounter() {};
 
-  /// The first row is asked for.
+  /// Called when the first row is requested.
   default void started() {}
 
   default void read(long rows) {}
 
-  /// Of the rows that were read, so many more have met the predicates.
+  /// Counts rows that were read and satisfied the predicates.
   default void matched(long rows) {}
 
   default void ended() {}
 
-  /// Takes what a shard has done for one page.
+  /// Adds a shard's counts for one page.
   default void evaluated(PageCounts page) {
     read(page.read());
     matched(page.matched());

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Counts a sequential scan. If few of many rows have matched, it also notes the columns on which
-/// an index would have helped. Owned by one thread.
+/// Collects the statistics of a sequential scan. If few of many rows matched, it also records the
+/// columns on which an index would have helped. Owned by one thread.
 final class SequentialScanCounter implements ScanCounter {
   private static final int READ_MIN = 1_000;
 

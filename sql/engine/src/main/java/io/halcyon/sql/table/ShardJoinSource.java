@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the pages of a fragment with joins, and has the router join the rows that shards did not.
-/// Owned by one thread.
+/// Reads the pages of a fragment with joins. The router joins the rows that the shards returned
+/// unjoined. Owned by one thread.
 final class ShardJoinSource implements BatchSource {
   private final ShardScan scan;
   private final ScanCounter counter;
@@ -31,7 +31,7 @@ final class ShardJoinSource implements BatchSource {
   private final ValueRoom room;
   private final Deque<Batch> joined = new ArrayDeque<>();
   private final Deque<Batch> unjoined = new ArrayDeque<>();
-  // Rows with out-of-line values, which shards have only named.
+  // Reads the rows with out-of-line values, for which the shards returned only keys.
   private @Nullable BatchSource named;
   private @Nullable BatchSource routerJoin;
 
@@ -67,7 +67,8 @@ final class ShardJoinSource implements BatchSource {
     return joined.remove();
   }
 
-  /// Hands out a batch and returns the source, or closes it at its end and returns null.
+  /// Passes one batch to the consumer and returns the source. At the end, closes the source and
+  /// returns null.
   private static @Nullable BatchSource pull(BatchSource source, Consumer<Batch> taker) {
     Batch rows = source.next();
     if (rows == null) {

@@ -32,10 +32,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Has the shards evaluate what is left of long ranges: the conditions that they can, the choice of
-/// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
+/// Pushes the scan of the remainder of long ranges down to the shards. The shards evaluate the
+/// pushable predicates and the projection. If all predicates are pushed down, they also evaluate
+/// partial aggregates or a top-N. Owned by one thread.
 final class ShardRows implements BatchSource {
-  /// Half of what an operation may have.
+  /// Half of the maximum size of an operation.
   static final int FRAGMENT_BYTES_MAX = 2 << 20;
 
   private final StorageTransaction transaction;
@@ -65,7 +66,7 @@ final class ShardRows implements BatchSource {
     this.groups = groups;
   }
 
-  /// @param index has all columns that the access looks at
+  /// @param index must cover all columns that the access uses
   static ShardRows of(
       StorageTransaction transaction,
       EntryLayout index,
@@ -73,13 +74,13 @@ final class ShardRows implements BatchSource {
       ShardWork work,
       EvaluationContext context) {
     ShardRows rows = of(transaction, index, access, work, true, context);
-    // Its constants may be that large.
+    // Large constants can make a fragment exceed the limit.
     return rows.bytes.length <= FRAGMENT_BYTES_MAX
         ? rows
         : of(transaction, index, access, ShardWork.NONE, false, context);
   }
 
-  /// @param checks whether shards are given any conditions
+  /// @param checks whether any predicates are pushed down
   private static ShardRows of(
       StorageTransaction transaction,
       EntryLayout index,
@@ -91,7 +92,7 @@ final class ShardRows implements BatchSource {
     int columns = index.table().columns().size();
     List<BoundExpression> sent = new ArrayList<>();
     List<BoundExpression> left = new ArrayList<>();
-    // What was sent, as the router would evaluate it.
+    // The pushed predicates in the form that the router would evaluate.
     List<BoundExpression> originals = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
@@ -137,7 +138,7 @@ final class ShardRows implements BatchSource {
         groups == null ? null : states);
   }
 
-  /// Returns how shards can rank; null if they cannot.
+  /// Returns the top-N in a form that shards can evaluate; null if it cannot be pushed down.
   private static @Nullable Ranking ranking(
       @Nullable Ranking ranking, int columns, EvaluationContext context) {
     if (ranking == null) {
@@ -154,7 +155,7 @@ final class ShardRows implements BatchSource {
         : null;
   }
 
-  /// Returns how shards can group; null if they cannot.
+  /// Returns the partial aggregation for the shards; null if it cannot be pushed down.
   static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
@@ -178,14 +179,15 @@ final class ShardRows implements BatchSource {
     return new Fragment.Groups(keys, aggregates);
   }
 
-  /// Begins with a range in which the transaction has not written.
+  /// Starts to scan a range in which the transaction has not written.
   void begin(KeyRange range, ScanCounter counter) {
     scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
     scan.onPage(counter::evaluated);
   }
 
-  /// Begins with ascending ranges. All keys from the first to the last count as read, and the
-  /// transaction has written none of them. Rows from between the ranges may come too.
+  /// Starts to scan ascending ranges. All keys from the first range to the last count as read, and
+  /// the transaction must not have written any of them. Rows between the ranges may be returned
+  /// too.
   void begin(List<KeyRange> ranges, ScanCounter counter) {
     scan =
         transaction.scanAtShards(
@@ -196,8 +198,8 @@ final class ShardRows implements BatchSource {
     scan.onPage(counter::evaluated);
   }
 
-  /// Returns rows as wide as the relation, of which the conditions that are {@link #left} have not
-  /// been checked; null when the range is at its end, or none is under way.
+  /// Returns full-width rows, on which the {@link #left} predicates have not been checked. Returns
+  /// null at the end of the range, or if no scan is in progress.
   @Override
   public @Nullable Batch next() {
     ShardScan running = scan;
@@ -219,7 +221,8 @@ final class ShardRows implements BatchSource {
     return ready.isEmpty() ? null : widened(ready.remove());
   }
 
-  /// Returns, once, the keys of the rows that shards could not look at, as they have values apart.
+  /// Returns and clears the keys of the rows that the shards skipped because they have out-of-line
+  /// values.
   List<byte[]> passedOver() {
     List<byte[]> keys = List.copyOf(passedOver);
     passedOver.clear();
@@ -240,7 +243,7 @@ final class ShardRows implements BatchSource {
     return new Batch(rows.size(), columns);
   }
 
-  /// Returns the conditions that the shards cannot check.
+  /// Returns the residual predicates, which the router has to check.
   List<BoundExpression> left() {
     return left;
   }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Has the shards search what is left of a long range for rows that are to be changed. They return
-/// keys only: the rows are then read, and locked, as any that are named. Owned by one thread.
+/// Pushes the search for rows to modify in the remainder of a long range down to the shards. The
+/// shards return only keys. The router then reads and locks the rows by point lookups. Owned by one
+/// thread.
 final class ShardSearch {
   private final ShardRows shards;
   private final Function<Batch, List<byte[]>> keysOf;
@@ -24,10 +25,10 @@ final class ShardSearch {
     this.keysOf = keysOf;
   }
 
-  /// Begins; returns null if the shards cannot check all conditions.
+  /// Starts the search. Returns null if the shards cannot evaluate all predicates.
   ///
   /// @param rows the table's primary index
-  /// @param keysOf makes the keys of rows that have the columns of these
+  /// @param keysOf builds the keys of rows from their primary key columns
   static @Nullable ShardSearch begin(
       StorageTransaction transaction,
       EntryLayout rows,
@@ -47,10 +48,11 @@ final class ShardSearch {
     return new ShardSearch(shards, keysOf);
   }
 
-  /// Returns more keys, as points; none when there are no more. They are in order, whichever shard
-  /// answers first, so that two statements which lock the same rows do not meet head-on.
+  /// Returns the next keys as points, or an empty list at the end. The keys are sorted regardless
+  /// of which shard responds first, so that two statements do not lock the same rows in opposite
+  /// orders.
   ///
-  /// @param count so many at least, if there are
+  /// @param count the minimum number of keys to return, if that many remain
   List<KeyRange> next(int count) {
     List<byte[]> keys = new ArrayList<>();
     Batch found;

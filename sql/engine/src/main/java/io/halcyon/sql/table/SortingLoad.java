@@ -3,30 +3,34 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.storage.KeyLoad;
 import java.util.Arrays;
 
-/// Hands keys on in long ascending runs. Every replica finds the place of a key in its memtable at
-/// once if it follows the last one; the search for it was a quarter of the cost of a new index.
+/// Sorts the keys of a bulk load into long ascending runs. A replica inserts a key into its
+/// memtable without a search if the key follows the previous one. That search is otherwise a large
+/// part of the cost of an index build.
 ///
-/// Keys that come in order are not held back. Owned by one thread.
+/// Keys that arrive in order are not buffered. Owned by one thread.
 final class SortingLoad implements KeyLoad {
-  /// A key is sorted as a number: so many of its bytes, then its place among those gathered.
+  /// A key is sorted as a `long`: this many of its bytes, followed by its position in the buffer.
   private static final int DIGIT_BYTES = 5;
 
   private static final int PLACE_BITS = 20;
   private static final int PAIRS_MAX = 1 << PLACE_BITS;
 
-  /// The order is for speed alone: keys that are alike for longer stay as they came.
+  /// The order only affects speed, so keys that are still tied after this many passes stay in
+  /// arrival order.
   private static final int PASSES_MAX = 8;
 
   private final KeyLoad target;
   private final int bytesMax;
   private byte[] last = {};
 
-  // Keys and values in turn. Those of pair i begin at starts[2 i] and starts[2 i + 1].
+  // Alternating keys and values. The key and value of pair i begin at starts[2 i] and starts[2 i +
+  // 1].
   private byte[] bytes = {};
   private int[] starts = {0};
   private int count;
 
-  /// @param bytesMax of the keys and values of a run; up to as much again is needed to sort them
+  /// @param bytesMax the maximum size of a run's keys and values; sorting needs up to the same
+  ///     amount again
   SortingLoad(KeyLoad target, int bytesMax) {
     this.target = target;
     this.bytesMax = bytesMax;
@@ -51,7 +55,7 @@ final class SortingLoad implements KeyLoad {
     System.arraycopy(value, 0, bytes, at + key.length, value.length);
     starts[2 * count + 1] = at + key.length;
     starts[2 * ++count] = end;
-    // Before another such pair would make the array grow beyond the bound.
+    // Flush before another pair of this size would grow the array beyond the limit.
     if (end + (end - at) > bytesMax || count == PAIRS_MAX) {
       drain();
     }
@@ -69,9 +73,9 @@ final class SortingLoad implements KeyLoad {
     }
   }
 
-  /// Sorts by the first bytes that differ, then each group that these leave equal by the next.
+  /// Sorts by the first bytes that differ, and then each group of ties by the following bytes.
   ///
-  /// @param known so many first bytes are the same in all these keys
+  /// @param known the length of a prefix that all these keys are known to share
   private void sort(long[] order, int from, int to, int known, int passes) {
     if (to - from < 2 || passes == 0) {
       return;
@@ -91,7 +95,7 @@ final class SortingLoad implements KeyLoad {
     }
   }
 
-  /// Returns how many first bytes are the same in some keys, `known` at least.
+  /// Returns the length of the keys' common prefix, which is at least `known`.
   private int common(long[] order, int from, int to, int known) {
     int first = 2 * pair(order[from]);
     int length = starts[first + 1] - starts[first];
@@ -105,7 +109,7 @@ final class SortingLoad implements KeyLoad {
     return Math.max(known, length);
   }
 
-  /// Returns some bytes of a key as a number; zeros stand for what lies behind its end.
+  /// Returns the key bytes at a depth as a number, padded with zeros beyond the end of the key.
   private long digit(int pair, int depth) {
     long digit = 0;
     int from = starts[2 * pair] + depth;

@@ -14,22 +14,22 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What is left to do about the changes of one statement, and what functions that it has called
-/// have done to its rows meanwhile. Owned by the session's thread.
+/// The state of one DML statement: its pending actions, checks and triggers, and the rows that its
+/// nested function calls have modified. Owned by the session's thread.
 final class StatementChanges {
-  /// What foreign keys do about rows that went.
+  /// The pending foreign key actions for deleted or updated parent rows.
   final Deque<Runnable> consequences = new ArrayDeque<>(0);
 
-  /// The checks of its {@linkplain DisplacedEntries displaced entries}.
+  /// The pending checks of the statement's {@linkplain DisplacedEntries displaced entries}.
   final List<Deferrals.Due> displaced = new ArrayList<>(0);
 
-  /// By the ids of exclusion constraints.
+  /// The unchecked entries, by exclusion constraint id.
   final Map<Integer, Exclusions.Unchecked> unchecked = new LinkedHashMap<>();
 
-  /// The rows that it has changed, by table and event, where triggers read them.
+  /// The transition tables that triggers read, by table and event.
   final Map<List<Object>, Firing.Transitions> transitions = new HashMap<>();
 
-  /// Calls of triggers.
+  /// The pending calls of `AFTER` triggers.
   final Deque<Runnable> afterRows = new ArrayDeque<>(0);
 
   final Deque<Runnable> afterStatement = new ArrayDeque<>(0);
@@ -37,28 +37,29 @@ final class StatementChanges {
   /// The tables and events whose statement triggers have fired.
   final Set<List<Object>> begun = new HashSet<>();
 
-  /// The tables of which it holds writes back.
+  /// The ids of the tables that have buffered writes.
   final Set<Integer> held = new HashSet<>();
 
-  /// The primary keys of rows that statements within it have changed or removed; null for none.
+  /// The primary keys of the rows that nested statements have updated or deleted; null if there are
+  /// none.
   @Nullable SpillingMap overtaken;
 
-  /// While a function runs: is told each table before that writes to it.
+  /// Receives the id of each table before a called function writes to it.
   IntConsumer beforeWrite = _ -> {};
 
-  /// Whether a foreign key is changing rows at the moment.
+  /// Whether a foreign key action is running.
   boolean cascading;
 
-  /// How many rows it has changed.
+  /// The number of rows that the statement has modified.
   long rows;
 
   /// The rows that foreign keys and triggers still need; null until there are any.
   @Nullable RetainedRows retained;
 
-  /// The sets of keys that its parts have asked for.
+  /// The key sets that the statement's parts have allocated.
   final List<SpillingMap> keySets = new ArrayList<>(0);
 
-  /// Gives back its temporary files and memory.
+  /// Releases the statement's temporary files and memory.
   void release() {
     rows = 0;
     keySets.forEach(SpillingMap::close);
@@ -67,8 +68,8 @@ final class StatementChanges {
     }
   }
 
-  /// Has a foreign key change rows. The triggers before that run as their table's owner, as the
-  /// statement's user need neither have rights on that table nor trust it.
+  /// Runs a foreign key action. Its `BEFORE` triggers run as their table's owner, because the
+  /// statement's user need not have privileges on that table or trust it.
   void cascade(Runnable change) {
     cascading = true;
     try {
@@ -78,7 +79,7 @@ final class StatementChanges {
     }
   }
 
-  /// Runs what is due, also if it comes to be meanwhile.
+  /// Runs all queued actions, including those that are added while it runs.
   static void drain(Deque<Runnable> due) {
     for (Runnable next = due.poll(); next != null; next = due.poll()) {
       next.run();

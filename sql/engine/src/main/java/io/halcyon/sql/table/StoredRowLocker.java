@@ -24,15 +24,17 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Locks rows that a statement has read, and finds out what has become of them.
+/// Locks rows that a statement has read, and returns their current versions.
 ///
-/// In a transaction of one snapshot a row that has changed since is a conflict, which the storage
-/// reports. Under `READ COMMITTED` the statement goes on from the row as it is now, under whichever
-/// primary key. `KEY SHARE` leaves a row as it was read unless a key column has changed.
+/// In a transaction with a fixed snapshot, a concurrently modified row is a conflict, which the
+/// storage layer reports. Under `READ COMMITTED` the statement continues with the row's latest
+/// version, even if its primary key has changed. `KEY SHARE` returns a row as it was read, unless a
+/// key column has changed.
 ///
 /// Owned by the session's thread.
 final class StoredRowLocker implements RowLocker {
-  /// More rows than this are changed without being locked before: locks are in a leader's memory.
+  /// Rows beyond this number are modified without being locked first, because locks use the
+  /// leader's memory.
   static final int CHANGES_LOCKED_MAX = 10_000;
 
   private static final int MOVES_FOLLOWED_MAX = 100;
@@ -46,10 +48,10 @@ final class StoredRowLocker implements RowLocker {
   private final List<OutputColumn> outputs;
   private int locked;
   private boolean detached;
-  // The statement's, once it is detached.
+  // The statement's snapshot, once this locker is detached.
   private long snapshot;
 
-  /// @param access with its lock
+  /// @param access must specify a lock
   StoredRowLocker(
       StorageTransaction transaction,
       TableLayout layout,
@@ -68,9 +70,9 @@ final class StoredRowLocker implements RowLocker {
             transaction, layout.rows(), needed, access.relation().columns().size(), context);
   }
 
-  /// A row as its lock shows it.
+  /// The version of a row that its lock returned.
   ///
-  /// @param asRead whether it counts as unchanged, whatever its value
+  /// @param asRead whether the row counts as unchanged regardless of its value
   private record Current(byte[] key, byte[] value, boolean asRead) {}
 
   @Override
@@ -95,7 +97,7 @@ final class StoredRowLocker implements RowLocker {
     return compared(rows, current);
   }
 
-  /// Locks rows, and returns them; null for those that are skipped or gone.
+  /// Locks rows and returns their current versions; null for a skipped or deleted row.
   private List<@Nullable Current> current(List<byte[]> keys) {
     LockedRows taken = transaction.lock(keys, lock.strength(), lock.policy(), true);
     List<@Nullable Current> current = new ArrayList<>(keys.size());
@@ -129,7 +131,8 @@ final class StoredRowLocker implements RowLocker {
     return current;
   }
 
-  /// A `KEY SHARE` lock conflicts only with changes of key columns, and the storage reports none.
+  /// A `KEY SHARE` lock conflicts only with changes of key columns. The storage layer does not
+  /// report these, so they are detected here.
   private void compareKeys(
       List<byte[]> keys, List<Integer> changed, List<@Nullable Current> current) {
     List<byte @Nullable []> read = transaction.peek(Lists.map(changed, keys::get));
@@ -151,9 +154,11 @@ final class StoredRowLocker implements RowLocker {
         layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
   }
 
-  /// Locks a row where it has gone to; returns null if it is skipped, or was deleted since.
+  /// Follows a row to its new primary key and locks it. Returns null if the row is skipped or was
+  /// deleted.
   ///
-  /// @throws SqlError 40001 if it cannot be told from another row that has had one of its keys
+  /// @throws SqlError 40001 if the row cannot be distinguished from another row that has used one
+  ///     of its keys
   private @Nullable Current follow(Move first) {
     Move move = first;
     for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {

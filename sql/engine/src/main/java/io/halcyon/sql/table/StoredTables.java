@@ -46,24 +46,25 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the tables of one transaction. Owned by the session's thread.
+/// Reads tables for one transaction: it costs access paths and opens scans. Owned by the session's
+/// thread.
 ///
-/// A relation with one column more than its table has is the table as statements see it that change
-/// rows: the last column is the row's value as it is stored.
+/// DML statements read a relation that has one more column than the table. That last column is the
+/// row's stored value.
 public final class StoredTables implements Tables {
   private static final Position NOWHERE = new Position(0);
   private static final double ROW_FETCH_COST = 3;
 
-  /// For fewer rows shards are not asked to evaluate anything, unless they have to be searched for.
+  /// A scan of fewer rows is not pushed down, unless it has to filter them.
   private static final int SHARD_ROWS_MIN = 5_000;
 
-  /// What a row costs that a shard evaluates, of one that comes to the router in a page.
+  /// The cost of a row that a shard evaluates, relative to a row that is sent to the router.
   static final double SHARD_ROW_COST = 1.0 / 16;
 
   private static final double START_COST = 10;
   private static final double SHARD_COST = 20;
 
-  /// So many more rows are read at first where some may not meet the conditions, or be locked.
+  /// The number of extra rows in the first read, if some rows may be filtered out or locked.
   private static final int SPARE_ROWS = 24;
 
   private final StorageTransaction transaction;
@@ -78,8 +79,9 @@ public final class StoredTables implements Tables {
   private boolean onlyReads;
   private BooleanSupplier shardsJoin = () -> false;
 
-  /// @param layouts the layout of a table by its id, in the version that the transaction uses
-  /// @param mayLock is asked before a query locks rows, and may refuse by an `SqlError`
+  /// @param layouts returns the layout of a table by its id, in the version that the transaction
+  ///     uses
+  /// @param mayLock called before a query locks rows; may throw an `SqlError`
   public StoredTables(
       StorageTransaction transaction,
       LongFunction<TableLayout> layouts,
@@ -115,7 +117,7 @@ public final class StoredTables implements Tables {
     return onlyReads;
   }
 
-  /// Says how to find out whether all nodes run fragments with joins.
+  /// Sets the check for whether all nodes support fragments with joins.
   public void joinAtShardsIf(BooleanSupplier supported) {
     shardsJoin = supported;
   }
@@ -130,12 +132,12 @@ public final class StoredTables implements Tables {
     return new JoinFragments(transaction, layouts, counts, context).open(access);
   }
 
-  /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left
-  /// out, so nothing need depend on the search; else those who share a queue would all lose to each
-  /// other.
+  /// Sets the source of separate snapshots in which `SKIP LOCKED` searches for candidates. Any
+  /// candidate may be skipped, so the search need not be in the transaction's read set. If it were,
+  /// all consumers of a queue would conflict with each other.
   ///
-  /// @param snapshots begins one that shows a table as this transaction would see it now; returns
-  ///   null if the transaction is to search itself
+  /// @param snapshots begins a snapshot that shows a table as this transaction would see it now;
+  ///     returns null if the transaction has to run the search itself
   public void searchAside(LongFunction<@Nullable StorageTransaction> snapshots) {
     aside = snapshots;
   }
@@ -180,7 +182,7 @@ public final class StoredTables implements Tables {
       boolean guessed = !match.unique() && Lists.any(match.bounds(), selectivity::guesses);
       add(paths, index, match, new Amount(read, rows, holds, guessed), access);
       if (index.index().primary() && match.unique() && !paths.getLast().apart()) {
-        break; // one row by its key: no other index does better
+        break; // No other index beats a single-row lookup by primary key.
       }
     }
     paths.sort(Comparator.comparingDouble(AccessPath::cost));
@@ -189,12 +191,12 @@ public final class StoredTables implements Tables {
         : paths;
   }
 
-  /// What one way of reading comes to.
+  /// The row estimates of one access path.
   ///
   /// @param read how many entries are read
   /// @param rows how many rows are returned
-  /// @param holds whether the entries have all that is needed
-  /// @param guessed whether no statistics say how many are read
+  /// @param holds whether the index covers all needed columns
+  /// @param guessed whether `read` was estimated without statistics
   private record Amount(double read, double rows, boolean holds, boolean guessed) {}
 
   private static void add(
@@ -223,7 +225,7 @@ public final class StoredTables implements Tables {
     for (boolean reverse : new boolean[] {false, true}) {
       List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
       if (!reverse || !ordering.isEmpty()) {
-        // Against the order of keys is a little dearer, so that it is not chosen without need.
+        // A reverse scan costs slightly more, so that it is chosen only when needed.
         paths.add(
             new AccessPath(
                 name,
@@ -242,10 +244,10 @@ public final class StoredTables implements Tables {
     }
   }
 
-  /// @param keys what bounds the primary key
+  /// @param keys the bounds on the primary key
   private static AccessPath path(
       TermScan scan, IndexMatch keys, Amount amount, TableAccess access) {
-    // The lists are read first, and then the rows.
+    // The posting lists are read first, and then the rows.
     double cost =
         2 * START_COST + (keys.oneShard() ? 0 : SHARD_COST) + amount.read() * entryCost(false);
     return new AccessPath(
@@ -263,12 +265,12 @@ public final class StoredTables implements Tables {
         Long.MAX_VALUE);
   }
 
-  /// @param holds whether an entry has all that is needed of its row
+  /// @param holds whether the index covers all needed columns
   static double entryCost(boolean holds) {
     return holds ? 1 : 1 + ROW_FETCH_COST;
   }
 
-  /// Returns how many entries are read.
+  /// Returns the estimated number of entries to read.
   private static double entries(IndexMatch match, Selectivity selectivity) {
     double all = selectivity.rows();
     if (match.unique()) {
@@ -286,7 +288,8 @@ public final class StoredTables implements Tables {
     return IndexMatch.of(index.entries(), expressions, comparisons);
   }
 
-  /// Returns whether an index has all rows that meet conditions.
+  /// Returns whether an index contains all rows that satisfy the predicates. Only a partial index
+  /// may lack some.
   static boolean covers(IndexLayout index, List<BoundExpression> conditions) {
     BoundExpression predicate = index.predicate();
     if (predicate == null) {
@@ -299,14 +302,14 @@ public final class StoredTables implements Tables {
     return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
   }
 
-  /// Returns the columns that are returned, or that conditions look at.
+  /// Returns the columns that are returned or that predicates use.
   static Set<Integer> needed(TableAccess access) {
     Set<Integer> needed = new HashSet<>(access.columns());
     access.conditions().forEach(condition -> BoundTrees.addColumns(condition, needed));
     return needed;
   }
 
-  /// Returns whether entries of an index have all of some columns.
+  /// Returns whether an index's entries contain all the given columns.
   static boolean holds(EntryLayout entries, Set<Integer> needed) {
     if (entries.index().primary()) {
       return true;
@@ -359,7 +362,8 @@ public final class StoredTables implements Tables {
     return bounding;
   }
 
-  /// Returns the index whose entries a path comes to in the end.
+  /// Returns the index whose entries a path finally scans. For an inverted index that is the
+  /// primary index.
   private static IndexLayout ordered(TableLayout layout, AccessPath path) {
     IndexLayout index = layout.indexNumbered(path.index());
     return index.index().inverted() ? layout.indexes().getFirst() : index;
@@ -379,12 +383,12 @@ public final class StoredTables implements Tables {
 
   /// Reads a sample that the shards draw.
   ///
-  /// @param access its only condition is `random() < fraction`
+  /// @param access its only predicate is `random() < fraction`
   public BatchSource openSampled(TableAccess access, AccessPath path, EvaluationContext context) {
     return open(access, path, ShardWork.SAMPLE, context);
   }
 
-  /// Hands out all rows of a table.
+  /// Passes all rows of a table to a consumer.
   public void forEach(int table, EvaluationContext context, Consumer<Batch> taker) {
     TableLayout layout = layouts.apply(table);
     RowSource.forEach(transaction, layout, List.of(layout.rows().all()), context, taker);
@@ -442,7 +446,7 @@ public final class StoredTables implements Tables {
         context);
   }
 
-  /// Returns a source of rows that locks them as an access says.
+  /// Returns a row source that takes the locks that the access specifies.
   RowSource locking(
       EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
     TableAccess taken = access.locking(locks.ofFound(access.lock()));
@@ -480,7 +484,7 @@ public final class StoredTables implements Tables {
     KeysetBound keyset = KeysetBound.of(match, access.conditions());
     KeyRanges keys = KeyRanges.of(match, keyset, context);
     List<KeyRange> ranges = keys.ranges();
-    // Else some of the rows that are read are not wanted.
+    // If the ranges are not exact, some of the rows that are read will be filtered out.
     boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
     boolean bounded =
         exact
@@ -510,7 +514,7 @@ public final class StoredTables implements Tables {
         new Manner(path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
     boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
     if (asked != null && deferred) {
-      // A key-share lock does not stand for a read of its row.
+      // A key-share lock does not replace a validated read of its row.
       boolean skips = asked.policy() == LockWait.SKIP && asked.strength() != LockStrength.KEY_SHARE;
       StorageTransaction apart = skips ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
@@ -532,7 +536,7 @@ public final class StoredTables implements Tables {
             ? locks.ofPoints(asked, ranges.size())
             : null;
     if (onRead != null && !exact) {
-      // The rows are few, and a plan alone must not read them.
+      // The rows are few. They are read lazily, because opening a plan must not read them.
       return BatchSource.ofAll(() -> {
         EntrySource met =
             new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
@@ -552,8 +556,9 @@ public final class StoredTables implements Tables {
     return atShards ? rows.withShards(work) : rows;
   }
 
-  /// Returns those of some named rows that meet the conditions in the snapshot, and so are to be
-  /// locked. Only the others count as read: a lock may yet move the snapshot up to a later version.
+  /// Returns the points whose rows satisfy the predicates in the snapshot and therefore have to be
+  /// locked. Only the other points enter the read set, because a lock may still advance the
+  /// snapshot to a later version.
   private List<KeyRange> meeting(
       TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
     EntrySource entries = new EntrySource(transaction, points, Manner.ALL, null).peeking();
@@ -582,7 +587,8 @@ public final class StoredTables implements Tables {
     return Lists.filter(points, point -> met.contains(new Bytes(point.start())));
   }
 
-  /// Who writes never goes through all rows instead: it would lose to any other writer for that.
+  /// Returns the cost limit of an inverted index search. A writing transaction never falls back to
+  /// a full scan, which would conflict with every concurrent writer.
   private double patience(TermScan scan, TableAccess access, boolean inAnyOrder) {
     TableStatistics known = statistics.of(access.relation().id());
     return known == null || !onlyReads

@@ -8,15 +8,15 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the shards how far a bounded part of an index reaches. Stateless.
+/// Finds where a chunk of bounded size ends in an index, by a request to the shards. Stateless.
 final class Strides {
   private Strides() {}
 
-  /// Returns a key before which no shard has many more than so many entries of a range; null if
-  /// that holds of its end. Waits until the shards have resolved all intents in the range that the
-  /// snapshot sees.
+  /// Returns the end key of a chunk of the range in which no shard has many more than `entries`
+  /// entries; null if the whole range is such a chunk. Waits until the shards have resolved all
+  /// intents in the range that the snapshot sees.
   ///
-  /// @param snapshot has written nothing
+  /// @param snapshot must not have written anything
   static byte @Nullable [] of(
       EntryLayout layout, StorageTransaction snapshot, KeyRange range, int entries) {
     byte[] counting =

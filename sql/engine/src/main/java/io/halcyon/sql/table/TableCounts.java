@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Counts what one transaction does with tables and indexes: reads at once, writes when it has
-/// committed. Temporary tables are not counted. Owned by the session's thread.
+/// Collects one transaction's usage statistics for tables and indexes. Reads are counted
+/// immediately, and writes after the commit. Temporary tables are not counted. Owned by the
+/// session's thread.
 public final class TableCounts {
   private @Nullable DatabaseCounters counters;
   private final Map<Write, Long> writes = new HashMap<>();
@@ -30,9 +31,9 @@ public final class TableCounts {
 
   /// Returns the counter of a scan that has not started yet.
   ///
-  /// @param number of the index
-  /// @param unbounded whether no predicate bounds its keys
-  /// @param ranges how many it reads; each counts as a scan
+  /// @param number the index number
+  /// @param unbounded whether no predicate bounds the keys
+  /// @param ranges the number of ranges to read; each counts as a scan
   ScanCounter scan(
       TableLayout layout, int number, boolean unbounded, int ranges, TableAccess access) {
     if (counters == null || layout.table().temporary()) {
@@ -73,7 +74,8 @@ public final class TableCounts {
     }
   }
 
-  /// Notes when indexes were created: zero scans since then mean that one was never used.
+  /// Records the creation time of new indexes. Zero scans since that time mean that an index was
+  /// never used.
   public static void indexesCreated(
       CatalogSnapshot before, CatalogSnapshot after, LocalStatistics statistics, long millis) {
     for (int id : after.changedIds(before)) {

@@ -39,8 +39,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One version of a table, made ready for reading and writing: how its entries are stored, and what
-/// its expressions mean. Thread-safe.
+/// One version of a table, prepared for reading and writing: the storage layout of its indexes, and
+/// its bound expressions. Thread-safe.
 public final class TableLayout {
   private final TableDescriptor table;
   private final List<IndexLayout> indexes;
@@ -48,28 +48,28 @@ public final class TableLayout {
   private final List<BoundExpression> checks;
   private final List<BoundExpression> partitionKey;
   private final Set<Integer> loose;
-  // by the numbers of the indexes that were read
+  // Cached by index number on first use.
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
   private final boolean callsFunctions;
   private final boolean formatsBySettings;
-  // of columns of domains, by where they are
+  // The constraints of domain-typed columns, by ordinal.
   private final Map<Integer, List<BoundExpression>> domains;
-  // by the triggers' ids
+  // The `WHEN` conditions, by trigger id.
   private final Map<Integer, BoundExpression> triggerConditions;
 
-  /// An index, with its expressions over the table's columns.
+  /// An index, with its expressions bound to the table's columns.
   ///
-  /// @param expressions of its parts
-  /// @param predicate which rows it has; null for all
+  /// @param expressions the index parts that are expressions
+  /// @param predicate the predicate of a partial index; null otherwise
   record IndexLayout(
       EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
     IndexDescriptor index() {
       return entries.index();
     }
 
-    /// Returns all its parts as expressions, columns too.
+    /// Returns all index parts as expressions, including plain columns.
     List<BoundExpression> subjects() {
       Iterator<BoundExpression> computed = expressions.iterator();
       TableDescriptor table = entries.table();
@@ -136,12 +136,12 @@ public final class TableLayout {
         expression, child -> (formats && child.type().equals(Types.BYTEA)) || formatsBytes(child));
   }
 
-  /// Returns whether any of its {@link #invariants} calls a user's function.
+  /// Returns whether any of the {@link #invariants} calls a user-defined function.
   public boolean callsFunctions() {
     return callsFunctions;
   }
 
-  /// Returns the context in which its {@link #invariants} are evaluated for a statement.
+  /// Returns the context in which a statement evaluates the {@link #invariants}.
   EvaluationContext ofInvariants(EvaluationContext statement) {
     if (callsFunctions) {
       return statement.in(statement.session().services().sealed(table));
@@ -154,7 +154,7 @@ public final class TableLayout {
         : statement;
   }
 
-  /// Returns the ordinals of the columns of those unique indexes that a foreign key can refer to.
+  /// Returns the ordinals of the columns of the unique indexes that a foreign key can reference.
   List<Integer> keyColumns() {
     return keyColumns;
   }
@@ -164,7 +164,7 @@ public final class TableLayout {
     return ForeignKeys.changed(table, before, after, row, keyColumns);
   }
 
-  /// Returns the keys under which rows are stored; only their primary key's columns are looked at.
+  /// Returns the storage keys of rows. Only their primary key columns are read.
   List<byte[]> primaryKeys(Batch batch) {
     List<byte[]> keys = new ArrayList<>(batch.size());
     for (int row = 0; row < batch.size(); row++) {
@@ -261,17 +261,17 @@ public final class TableLayout {
                             : part.expression())));
   }
 
-  /// Returns the parts of its partition key; none unless it is partitioned.
+  /// Returns the parts of the partition key; empty unless the table is partitioned.
   List<BoundExpression> partitionKey() {
     return partitionKey;
   }
 
-  /// Returns a trigger's `WHEN`, over the old row and the new one; null if it has none.
+  /// Returns a trigger's `WHEN` condition over the old and the new row; null if it has none.
   public @Nullable BoundExpression conditionOf(TriggerDescriptor trigger) {
     return triggerConditions.get(trigger.id());
   }
 
-  /// Returns all expressions that stored rows and entries are to agree with.
+  /// Returns all expressions that stored rows and index entries must stay consistent with.
   public List<BoundExpression> invariants() {
     List<BoundExpression> all = new ArrayList<>(checks);
     all.addAll(invariantsBesideChecks());
@@ -302,7 +302,7 @@ public final class TableLayout {
         : expressions.assigned(parse(text), column.name(), column.sqlType(), column.modifier());
   }
 
-  /// Parses an expression that the catalog keeps as text.
+  /// Parses an expression that the catalog stores as text.
   static Expression parse(String text) {
     return new Parser(ParserConfig.DEFAULT).expression(text);
   }
@@ -311,7 +311,7 @@ public final class TableLayout {
     return table;
   }
 
-  /// Returns the keys of all its rows.
+  /// Returns the key range of all rows.
   public KeyRange range() {
     return rows().all();
   }
@@ -326,7 +326,7 @@ public final class TableLayout {
     return vectorIndexes.computeIfAbsent(number, _ -> new VectorIndex(indexNumbered(number)));
   }
 
-  /// Returns the layout of rows.
+  /// Returns the layout of the primary index, whose entries are the rows.
   EntryLayout rows() {
     return indexes.getFirst().entries();
   }
@@ -345,7 +345,8 @@ public final class TableLayout {
     throw new IllegalArgumentException("no index " + number + " of table " + table.name());
   }
 
-  /// Returns whether an index is known to have all rows that meet a condition; null is none.
+  /// Returns whether an index is known to contain all rows that satisfy a predicate. A null
+  /// predicate matches all rows.
   public boolean hasAllRows(int index, @Nullable BoundExpression condition) {
     List<BoundExpression> conditions =
         switch (condition) {
@@ -356,7 +357,7 @@ public final class TableLayout {
     return StoredTables.covers(indexNumbered(index), conditions);
   }
 
-  /// Returns whether the keys of an index are made of just some columns and expressions, in any
+  /// Returns whether an index's keys consist of exactly the given columns and expressions, in any
   /// order.
   public boolean isOn(int index, List<BoundExpression> elements) {
     IndexLayout layout = indexNumbered(index);
@@ -378,7 +379,7 @@ public final class TableLayout {
     return parts.equals(elements.stream().map(TableLayout::named).collect(Collectors.toSet()));
   }
 
-  /// Returns a column's ordinal, or an expression as it is however it was written.
+  /// Returns a column's ordinal, or an expression in normalized form.
   private static Object named(BoundExpression element) {
     if (element instanceof BoundExpression.Relabel relabel && relabel.changesCollation()) {
       return named(relabel.operand());
@@ -388,18 +389,18 @@ public final class TableLayout {
         : Comparison.subject(element);
   }
 
-  /// Returns what each column is given where nothing else is, converted to its type; null for NULL.
-  /// For a generated column, over the table's columns.
+  /// Returns each column's default, converted to the column's type; null for NULL. For a generated
+  /// column it is an expression over the table's columns.
   public List<@Nullable BoundExpression> defaults() {
     return defaults;
   }
 
-  /// Returns the columns that are of domains, by their places, with the conditions of these.
+  /// Returns the constraints of domain-typed columns, by ordinal.
   Map<Integer, List<BoundExpression>> domains() {
     return domains;
   }
 
-  /// Returns the conditions of the table's checks, in their order.
+  /// Returns the predicates of the table's `CHECK` constraints, in order.
   List<BoundExpression> checks() {
     return checks;
   }

@@ -6,13 +6,14 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.value.Batch;
 import java.util.function.LongSupplier;
 
-/// Loads rows of a table that has none, or the entries of an index that has none, under a number
-/// that only this transaction knows (docs/adr/0025). Owned by the session's thread.
+/// Bulk-loads an empty table or an empty index, under a storage id that only this transaction knows
+/// (docs/adr/0025). Owned by the session's thread.
 public final class TableLoad implements AutoCloseable {
-  /// What a remembered unique key takes, at the worst: while their table grows.
+  /// The worst-case memory for the hash of a unique key, which is reached while the hash table
+  /// grows.
   private static final int HASH_BYTES = 32;
 
-  /// Of the heap, so much may be theirs.
+  /// The hashes may use at most the heap size divided by this.
   private static final int HEAP_PART = 4;
 
   /// Enough to fill a memtable of each of a few shards.
@@ -22,8 +23,8 @@ public final class TableLoad implements AutoCloseable {
   private final LoadedWrites writes;
   private final TableWriter writer;
 
-  /// @param bytesMax what may be kept in memory
-  /// @param notAfter as of {@link Storage#load(LongSupplier)}
+  /// @param bytesMax the memory limit
+  /// @param notAfter see {@link Storage#load(LongSupplier)}
   public TableLoad(
       Storage storage,
       TableLayout layout,
@@ -45,28 +46,28 @@ public final class TableLoad implements AutoCloseable {
     return writer;
   }
 
-  /// Takes new rows, as wide as the table.
+  /// Loads new rows that have all columns of the table.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if a row may not be there
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void insert(Batch rows) {
     writer.insert(rows);
   }
 
-  /// Takes the rows of a table that has become another one; they meet its conditions.
+  /// Loads the rows of a rewritten table. They must already satisfy its row constraints.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if two of them may not both be there
+  /// @throws io.halcyon.sql.error.SqlError if two rows violate a unique index
   public void rewrite(Batch rows) {
     writer.rewrite(rows);
   }
 
-  /// Takes rows whose entries an index is to have.
+  /// Loads the entries of one index for the given rows.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it is unique and two rows may not both be there
+  /// @throws io.halcyon.sql.error.SqlError if the index is unique and two rows have the same key
   public void fill(int index, Batch rows) {
     writer.fill(index, rows);
   }
 
-  /// Waits until all is written.
+  /// Waits until everything is written.
   public void finish() {
     load.finish();
   }

@@ -30,9 +30,9 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes rows of one table in one statement: checks them, and keeps every index in step. Foreign
-/// keys are {@link ForeignKeys}' business. Batches are as wide as the table, or, for rows as they
-/// were, one column wider: their stored values. Owned by the session's thread.
+/// Writes the rows of one table in one statement. It checks their constraints and maintains every
+/// index. {@link ForeignKeys} handles foreign keys. Batches have all columns of the table; batches
+/// of old rows have an extra column with the stored values. Owned by the session's thread.
 final class TableWriter {
   private final EntryWrites writes;
   private final @Nullable DisplacedEntries displaced;
@@ -45,7 +45,7 @@ final class TableWriter {
   private final List<TermEntries> inverted = new ArrayList<>();
   private final Map<VectorIndex, Centroids> centroids = new HashMap<>();
 
-  /// An index with at most one entry for each row, compiled.
+  /// An index that has at most one entry for each row, with its compiled expressions.
   private record Entries(
       EntryLayout layout,
       List<CompiledExpression> expressions,
@@ -55,10 +55,10 @@ final class TableWriter {
     }
   }
 
-  /// The entries of an index for the rows of a batch: null where a row has none.
+  /// The keys of one index for the rows of a batch; null for a row that has no entry.
   private record Keys(Entries entries, List<byte @Nullable []> keys) {}
 
-  /// A writer for which no constraint waits.
+  /// Creates a writer that checks all constraints immediately.
   TableWriter(EntryWrites writes, TableLayout layout, String schema, EvaluationContext context) {
     this(writes, null, layout, schema, context);
   }
@@ -100,7 +100,7 @@ final class TableWriter {
 
   /// Inserts rows.
   ///
-  /// @throws SqlError if a row may not be there; some of the rows may have been buffered then
+  /// @throws SqlError if a row violates a constraint; some rows may already have been buffered
   void insert(Batch rows) {
     check(rows);
     List<Keys> keys = keys(rows, false);
@@ -124,17 +124,17 @@ final class TableWriter {
     }
   }
 
-  /// Makes the entries of one index for rows that are there.
+  /// Writes the entries of one index for existing rows.
   ///
-  /// @throws SqlError if the index is unique and two rows may not both be there
+  /// @throws SqlError if the index is unique and two rows have the same key
   void fill(int index, Batch rows) {
     fill(List.of(index), Set.of(), rows);
   }
 
-  /// Makes the entries of some indexes, and checks nothing else.
+  /// Writes the entries of the given indexes, and checks only their uniqueness.
   ///
-  /// @param distinct those of them in which no two rows can have the same key
-  /// @throws SqlError if one is unique and two rows may not both be there
+  /// @param distinct the indexes whose keys are already known to be distinct
+  /// @throws SqlError if an index is unique and two rows have the same key
   void fill(List<Integer> filled, Set<Integer> distinct, Batch rows) {
     for (int number : filled) {
       TermEntries terms = inverted(number);
@@ -155,9 +155,9 @@ final class TableWriter {
     }
   }
 
-  /// Inserts the rows of a table that has become another one; they meet its conditions.
+  /// Inserts the rows of a rewritten table. They must already satisfy its row constraints.
   ///
-  /// @throws SqlError if two of them may not both be there
+  /// @throws SqlError if two rows violate a unique index
   void rewrite(Batch rows) {
     fill(layout.table().indexes().stream().map(IndexDescriptor::number).toList(), Set.of(), rows);
   }
@@ -175,10 +175,11 @@ final class TableWriter {
         : error.withDetail(detail.replace("already exists.", "is duplicated."));
   }
 
-  /// Replaces rows.
+  /// Updates rows.
   ///
-  /// @param before the rows as they are, with their stored values
-  /// @param checked is run when the new rows are known to be valid, before anything is written
+  /// @param before the old rows, with their stored values
+  /// @param checked runs after the new rows have passed their row constraints, and before anything
+  ///     is written
   void update(Batch before, Batch after, Runnable checked) {
     check(after);
     checked.run();
@@ -240,7 +241,7 @@ final class TableWriter {
                 same && !layout.changesKey(before, after, row),
                 writes);
       } else if (!same && index.index().unique()) {
-        // Another row may be after the same new key.
+        // Another row may compete for the same new key.
         writes.put(key, value);
       } else if (!same || !Arrays.equals(value, index.value(before.row(row), null))) {
         writes.derive(key, value);
@@ -248,9 +249,9 @@ final class TableWriter {
     }
   }
 
-  /// Removes rows.
+  /// Deletes rows.
   ///
-  /// @param rows with their stored values
+  /// @param rows the rows with their stored values
   void delete(Batch rows) {
     for (Keys ofIndex : keys(rows, true)) {
       removeMoved(ofIndex, null, rows);
@@ -270,7 +271,8 @@ final class TableWriter {
     }
   }
 
-  /// Hands out the keys of all entries that rows have in one index, each with its row's place.
+  /// Passes the key of each entry that the rows have in one index to a consumer, with the row's
+  /// position.
   void forEachKey(int index, Batch rows, ObjIntConsumer<byte[]> taker) {
     TermEntries terms = inverted(index);
     if (terms != null) {
@@ -298,7 +300,8 @@ final class TableWriter {
     return keys(entries(index), rows).keys();
   }
 
-  /// A key with a NULL ends in the primary key: it is taken if that is, which is no conflict here.
+  /// A key that contains a NULL ends with the primary key. It exists only if that primary key does,
+  /// which is no conflict in this index.
   List<byte @Nullable []> uniqueKeys(int index, Batch rows) {
     Entries entries = entries(index);
     IndexDescriptor described = entries.layout().index();
@@ -326,7 +329,7 @@ final class TableWriter {
     List<Keys> keys = new ArrayList<>(indexes.size());
     for (Entries entries : indexes) {
       if (displaced != null && mayWait(entries)) {
-        // New keys are found when old ones have been given up.
+        // New keys are assigned after the old entries have been deleted.
         keys.add(
             new Keys(
                 entries,
@@ -351,7 +354,7 @@ final class TableWriter {
         .toList();
   }
 
-  /// Of a deferrable index only those keys are known at first that stay.
+  /// For a deferrable index, only the unchanged keys are known at this point.
   private Keys staying(Keys now, Batch rows, List<Keys> old) {
     Keys before = mayWait(now.entries()) ? find(old, now.entries()) : null;
     return before == null
@@ -360,7 +363,8 @@ final class TableWriter {
             now.entries(), DisplacedEntries.staying(places(now.entries(), rows), before.keys()));
   }
 
-  /// Requires that rows may have their keys, and finds the missing ones of deferrable indexes.
+  /// Checks that the rows' unique keys are free, and assigns the missing keys of deferrable
+  /// indexes.
   private void claim(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
     requireAbsent(Lists.filter(keys, each -> !mayWait(each.entries())), rows, old);
     for (Keys each : keys) {
@@ -403,7 +407,7 @@ final class TableWriter {
     return new Keys(entries, keys);
   }
 
-  /// Returns null for NULL, which a vector index leaves out.
+  /// Returns null for a NULL value, which has no entry in a vector index.
   private byte @Nullable [] vectorKey(
       EntryLayout entries, @Nullable Object[] row, @Nullable Object value) {
     if (value == null) {
@@ -422,7 +426,7 @@ final class TableWriter {
     return narrowed(layout.table(), rows);
   }
 
-  /// Returns rows without what follows the columns of their table.
+  /// Returns the rows without any extra columns beyond those of the table.
   static Batch narrowed(TableDescriptor table, Batch rows) {
     int width = table.columns().size();
     return rows.columns().size() == width
@@ -430,7 +434,7 @@ final class TableWriter {
         : new Batch(rows.size(), rows.columns().subList(0, width));
   }
 
-  /// @param old keys that the rows have had; null if they are new
+  /// @param old the rows' previous keys; null for new rows
   private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
     List<EntryWrites.Wanted> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
@@ -463,7 +467,8 @@ final class TableWriter {
     }
   }
 
-  /// Returns whether keys are those of a table without a primary key: random UUIDs, and so free.
+  /// Returns whether this is the hidden key of a table without a primary key. Such keys are random
+  /// UUIDs, and are assumed to be free.
   private boolean isDrawn(EntryLayout entries) {
     return entries.index().primary()
         && layout.table().columns().get(entries.parts().getFirst().ordinal()).hidden();
@@ -473,7 +478,7 @@ final class TableWriter {
     return duplicate(entries.layout(), values(entries, rows, row)).inRow(row);
   }
 
-  /// Returns what a row's key is made of.
+  /// Returns the values of the parts of a row's key.
   private @Nullable Object[] values(Entries entries, Batch rows, int row) {
     Batch one = narrowed(rows).between(row, row + 1);
     List<EntryLayout.KeyPart> parts = entries.layout().parts();
@@ -504,7 +509,7 @@ final class TableWriter {
         .withDetail("Key " + KeyText.of(names, types, shown, context) + " already exists.");
   }
 
-  /// Requires that rows have values where they must, and meet the table's conditions.
+  /// Checks rows against the table's domain, `NOT NULL` and `CHECK` constraints.
   void check(Batch rows) {
     conditions.require(rows);
   }

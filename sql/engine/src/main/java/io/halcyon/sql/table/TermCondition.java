@@ -19,17 +19,17 @@ import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A condition that an inverted index serves: something of the row, and what is fixed while the
-/// table is read.
+/// A predicate that an inverted index can serve. It compares an indexed expression with a value
+/// that is constant during the scan.
 ///
-/// @param part which of the index's it is about
+/// @param part the position of the expression among the index's parts
 record TermCondition(
     BoundExpression condition,
     int part,
     OperatorClass operators,
     Kind kind,
     BoundExpression value) {
-  /// What the part must have to do with the value.
+  /// The required relation between the indexed part and the value.
   enum Kind {
     CONTAINS,
     IS_CONTAINED,
@@ -44,7 +44,7 @@ record TermCondition(
     ANSWERS
   }
 
-  /// By the operator's function, with the part to its left.
+  /// The kinds by operator function, if the indexed part is the left operand.
   private static final Map<String, Kind> KINDS =
       Map.ofEntries(
           Map.entry("jsonb_contains", Kind.CONTAINS),
@@ -59,7 +59,7 @@ record TermCondition(
           Map.entry("ts_match_vq", Kind.ANSWERS),
           Map.entry("similarity_op", Kind.IS_SIMILAR));
 
-  /// With the part to its right.
+  /// The same if the indexed part is the right operand.
   private static final Map<String, Kind> SWAPPED =
       Map.of(
           "jsonb_contained", Kind.CONTAINS,
@@ -69,7 +69,7 @@ record TermCondition(
           "ts_match_qv", Kind.ANSWERS,
           "similarity_op", Kind.IS_SIMILAR);
 
-  /// Returns those of some conditions that an index serves.
+  /// Returns the predicates that an index can serve.
   static List<TermCondition> among(List<BoundExpression> conditions, IndexLayout index) {
     List<BoundExpression> subjects = index.subjects();
     List<TermCondition> found = new ArrayList<>();
@@ -90,7 +90,7 @@ record TermCondition(
     return found;
   }
 
-  /// What a condition asks of a part.
+  /// The relation and the value that a predicate applies to an indexed part.
   private record Asked(Kind kind, BoundExpression value) {
     static @Nullable Asked of(BoundExpression condition, BoundExpression subject) {
       Comparison comparison = Comparison.of(condition);
@@ -152,13 +152,13 @@ record TermCondition(
     };
   }
 
-  /// `@> '{}'` and `LIKE '%a%'` ask for no term.
+  /// Predicates such as `@> '{}'` and `LIKE '%a%'` require no term, so they cannot narrow the scan.
   private boolean mayNarrow() {
     return !(value instanceof BoundExpression.Constant constant)
         || search(constant.value(), () -> 1) != null;
   }
 
-  /// Returns what all rows have that meet it; null if no terms say that.
+  /// Returns a term search that finds all matching rows; null if terms cannot narrow the scan.
   @Nullable TermSearch search(EvaluationContext context) {
     return search(
         CompiledExpression.value(value, context), () -> Trigrams.threshold(context.session()));
@@ -173,7 +173,7 @@ record TermCondition(
     return switch (kind) {
       case ANSWERS -> TermSearch.of((TsQuery) given, part);
       case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY -> TermSearch.anyOf(terms);
-      // What two texts share is at least that share of what either has.
+      // Similar texts share at least the threshold fraction of either text's trigrams.
       case IS_SIMILAR -> TermSearch.shareOf(terms, threshold.getAsDouble());
       case CONTAINS, HAS_ELEMENT, HAS_KEY, HAS_ALL_KEYS, MATCHES, EQUALS ->
           TermSearch.allOf(terms.all());
@@ -200,7 +200,7 @@ record TermCondition(
                   .filter(Objects::nonNull)
                   .forEach(key -> terms.addKey(part, (String) key));
       case ANSWERS -> {
-        // Its terms are no set, but have a structure.
+        // The terms of a `tsquery` form a tree, not a set.
       }
       case MATCHES -> terms.addPattern(part, (String) given);
       case EQUALS, IS_SIMILAR -> terms.addOfRow(part, operators, value.type(), given);

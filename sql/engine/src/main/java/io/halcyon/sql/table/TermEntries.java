@@ -19,15 +19,16 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The entries that rows have in one inverted index. They are made a row at a time, since each may
-/// have thousands. Owned by one thread.
+/// Computes and writes the entries of rows in one inverted index. It works one row at a time,
+/// because a row may have thousands of entries. Owned by one thread.
 final class TermEntries {
   private final EntryLayout layout;
   private final List<CompiledExpression> parts;
   private final @Nullable CompiledExpression predicate;
   private final EvaluationContext context;
 
-  /// A row, with the values of the index's parts: none if the index leaves it out.
+  /// A row with the values of the index's parts. `values` is empty if a partial index excludes the
+  /// row.
   private record Indexed(@Nullable Object[] row, @Nullable Object[] values) {}
 
   TermEntries(IndexLayout index, EvaluationContext context) {
@@ -43,7 +44,7 @@ final class TermEntries {
     return layout;
   }
 
-  /// Hands out the keys of the entries of rows, each with its row's place.
+  /// Passes the key of each entry of the rows to a consumer, with the row's position.
   void forEachKey(Batch rows, ObjIntConsumer<byte[]> taker) {
     List<Indexed> indexed = indexed(rows);
     for (int row = 0; row < rows.size(); row++) {
@@ -65,7 +66,7 @@ final class TermEntries {
   void update(Batch before, Batch after, EntryWrites writes) {
     List<Indexed> old = indexed(before);
     List<Indexed> now = indexed(after);
-    // All that go, first: a row may take the key that another has had.
+    // All deletions come first, because a row may take another row's old primary key.
     onlyOf(old, now, key -> writes.derive(key, null));
     onlyOf(now, old, key -> writes.derive(key, EntryLayout.NO_VALUE));
   }

@@ -10,25 +10,24 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A way to a table's rows by an inverted index (docs/adr/0073). They are read as by the primary
-/// index, in its order and within the bounds that conditions set to its keys; but those are passed
-/// over that lack terms.
+/// An access path through an inverted index (docs/adr/0073). Rows are read as in a primary index
+/// scan, in its order and within its key bounds, but rows that lack the required terms are skipped.
 ///
-/// @param conditions one at least
+/// @param conditions at least one predicate
 record TermScan(IndexLayout index, List<TermCondition> conditions) {
-  /// No statistics tell of terms: PostgreSQL's usual share for equality.
+  /// There are no statistics on terms, so this is PostgreSQL's default selectivity for equality.
   static final double SHARE = 0.005;
 
-  /// What a row costs, of an entry, if a shard checks such conditions on it.
+  /// The cost of a row on which a shard evaluates such predicates, relative to reading an entry.
   private static final double SHARD_ROW_COST = 0.25;
 
-  /// A search is given up when it has cost this share of going through all rows. If what it finds
-  /// is spread evenly, it then takes 1.6 times as long as the better of the two ways, at the worst.
+  /// A search falls back to a full scan once it has cost this fraction of one. If the matches are
+  /// spread evenly, it takes at most 1.6 times as long as the better of the two plans.
   private static final double PATIENCE = 0.25;
 
   private static final double PATIENCE_MIN = 8_000;
 
-  /// Returns the way by an index; null if it serves none of some conditions.
+  /// Returns the scan through an index; null if the index serves none of the predicates.
   static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
     List<TermCondition> served =
         index.index().inverted() && index.index().vector() == null
@@ -37,20 +36,20 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
     return served.isEmpty() ? null : new TermScan(index, served);
   }
 
-  /// Returns what a search may cost before all rows that are left are gone through instead.
+  /// Returns the cost after which a search falls back to scanning all remaining rows.
   ///
-  /// @param rows of the table
+  /// @param rows the table's row count
   double patience(double rows, boolean inAnyOrder) {
-    // That operator goes by a setting of the session.
+    // The similarity operator depends on a session setting, so shards cannot evaluate it.
     boolean atShards =
         inAnyOrder && !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
     return Math.max(PATIENCE_MIN, PATIENCE * rows * (atShards ? SHARD_ROW_COST : 1));
   }
 
-  /// Returns what reads the rows in a transaction.
+  /// Returns a function that opens the scan in a transaction.
   ///
-  /// @param ranges of the primary index
-  /// @param patience see {@link #patience}
+  /// @param ranges the ranges of the primary index
+  /// @param patience the cost after which the search falls back to a full scan
   Function<StorageTransaction, EntrySource> rows(
       List<KeyRange> ranges, long rowsMax, double patience, EvaluationContext context) {
     TermSearch search = TermSearch.of(conditions, context);

@@ -12,35 +12,37 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that have so many of some terms, at least.
+/// A search for the rows that have at least `needed` of the given terms.
 ///
-/// @param needed 1 or more; more than there are terms if no row is searched for
+/// @param needed at least 1; greater than the number of terms if no row can match
 record TermSearch(List<Long> terms, int needed) {
-  /// Beyond so many, further terms that rows must have leave out too few to be worth reading.
+  /// Further required terms beyond this number eliminate too few rows to be worth reading.
   private static final int ALL_MAX = 32;
 
   /// A `tsquery` with more alternatives is checked against every row.
   private static final int ANY_MAX = 2_048;
 
-  /// Returns the search for rows that have all; null if there are none, since any row has those.
+  /// Returns a search for rows that have all the terms; null if there are no terms, because every
+  /// row then matches.
   static @Nullable TermSearch allOf(Collection<Long> terms) {
     List<Long> some = terms.stream().distinct().limit(ALL_MAX).toList();
     return some.isEmpty() ? null : new TermSearch(some, some.size());
   }
 
-  /// Returns that for rows that have any; null if they are not all known.
+  /// Returns a search for rows that have any of the terms; null if the set of terms is incomplete.
   static @Nullable TermSearch anyOf(Terms terms) {
     return terms.tooMany() ? null : new TermSearch(List.copyOf(terms.all()), 1);
   }
 
-  /// Returns that for rows that have a share of them, from 0 to 1, which was computed in single
-  /// precision; null if they are not all known, or none is needed.
+  /// Returns a search for rows that have a given fraction of the terms. The fraction is between 0
+  /// and 1 and was computed in single precision. Returns null if the set of terms is incomplete or
+  /// no term is required.
   static @Nullable TermSearch shareOf(Terms terms, double share) {
     int needed = (int) Math.ceil(terms.all().size() * share * (1 - 1e-6));
     return terms.tooMany() || needed == 0 ? null : new TermSearch(List.copyOf(terms.all()), needed);
   }
 
-  /// Returns a search that finds at least the rows that meet some conditions; null if there is
+  /// Returns a search that finds at least the rows that satisfy all predicates; null if there is
   /// none.
   static @Nullable TermSearch of(List<TermCondition> conditions, EvaluationContext context) {
     List<@Nullable TermSearch> searches = new ArrayList<>();
@@ -48,7 +50,7 @@ record TermSearch(List<Long> terms, int needed) {
     return both(searches);
   }
 
-  /// Returns one that finds at least the documents that match a query; null if there is none.
+  /// Returns a search that finds at least the documents that match a query; null if there is none.
   static @Nullable TermSearch of(TsQuery query, int part) {
     return switch (query) {
       case TsQuery.Empty _ -> anyOf(new Terms());
@@ -86,7 +88,7 @@ record TermSearch(List<Long> terms, int needed) {
             Math.min(left.needed, right.needed));
   }
 
-  /// @param searches null for one that finds all rows
+  /// @param searches a null element stands for a search that finds all rows
   private static @Nullable TermSearch both(List<@Nullable TermSearch> searches) {
     List<Long> all = new ArrayList<>();
     TermSearch other = null;
@@ -100,7 +102,8 @@ record TermSearch(List<Long> terms, int needed) {
     if (other == null || all.isEmpty()) {
       return other == null ? allOf(all) : other;
     }
-    // Who has all of the ones and so many of the others has so many of both together.
+    // A row with all required terms and k optional terms has at least `required.size() + k` of the
+    // combined terms.
     Set<Long> required = Set.copyOf(Objects.requireNonNull(allOf(all)).terms());
     List<Long> optional = Lists.filter(other.terms(), term -> !required.contains(term));
     int further = Math.max(0, other.needed() - (other.terms().size() - optional.size()));

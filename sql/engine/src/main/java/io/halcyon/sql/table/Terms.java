@@ -16,19 +16,20 @@ import io.halcyon.sql.value.TsVector;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// A set of terms of an inverted index: those that a row is found by, or those that are searched
-/// for (docs/adr/0073). A term is a hash (XXH3, 64 bits) of what it stands for, and of the part of
-/// the index that it comes from; rows are checked when they have been found. **Terms are stored:
-/// what is hashed must never change.** Owned by one thread.
+/// A set of terms of an inverted index: the terms of a row, or the terms of a search
+/// (docs/adr/0073). A term is a hash (XXH3, 64 bits) of an item and of the index part that it comes
+/// from. Rows are rechecked after they are found. **Terms are stored: the input of the hash must
+/// never change.** Owned by one thread.
 final class Terms {
-  /// The only term of a row that would have more than {@link #MAX}; every search looks at those.
+  /// The only term of a row that would have more than {@link #MAX} terms. Every search reads these
+  /// rows.
   static final long MANY = 0;
 
   static final int MAX = 4_096;
 
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
 
-  // What a term stands for.
+  // The kinds of item that a term can represent.
   private static final int VALUE = 1;
   private static final int NO_ELEMENTS = 2;
   private static final int TRIGRAM = 3;
@@ -37,12 +38,12 @@ final class Terms {
   private static final int LEXEME = 6;
   private static final int BEGINNING = 7;
 
-  /// A search for lexemes that begin alike goes by so many characters.
+  /// A prefix search for lexemes uses this many leading characters.
   private static final int BEGINNING_LENGTH = 3;
 
   private final NavigableSet<Long> terms = new TreeSet<>();
 
-  /// Returns them in the order of their keys; if they are {@link #tooMany}, some.
+  /// Returns the terms in key order. The set is incomplete if there are {@link #tooMany}.
   NavigableSet<Long> all() {
     return terms;
   }
@@ -61,9 +62,9 @@ final class Terms {
     return XXH3.hashStream().putInt(part).putInt(kind);
   }
 
-  /// Adds those of a row's value.
+  /// Adds the terms of a row's value.
   ///
-  /// @param part its place among the parts of the index
+  /// @param part the value's position among the parts of the index
   void addOfRow(int part, OperatorClass operators, SqlType type, Object value) {
     switch (operators) {
       case JSONB_OPS -> {
@@ -90,11 +91,11 @@ final class Terms {
     }
   }
 
-  /// Adds one that is the same for all equal values.
+  /// Adds a term that is the same for all equal values.
   void addValue(int part, SqlType type, Object value) {
     HashStream64 hash = hash(part, VALUE);
     Object key = value instanceof Numeric ? value : KeyColumns.toKey(type.collated(null), value);
-    // Keys cannot be as long as texts and numbers.
+    // Texts and numbers are hashed directly, because they can be too long for the key encoding.
     add(
         (switch (key) {
               case String text -> hash.putString(text);
@@ -115,7 +116,7 @@ final class Terms {
     return number.isFinite() ? number.decimal().doubleValue() : 0;
   }
 
-  /// NULL is equal to nothing, and has none.
+  /// A NULL element equals nothing, so it has no term.
   void addElements(int part, SqlArray array) {
     for (Object element : array.elements()) {
       if (element != null) {
@@ -132,7 +133,7 @@ final class Terms {
     add(hash(part, LEXEME).putString(lexeme).getAsLong());
   }
 
-  /// Adds none if there are too few characters.
+  /// Adds no term if the lexeme is too short.
   void addBeginning(int part, String lexeme) {
     if (lexeme.length() >= BEGINNING_LENGTH) {
       add(hash(part, BEGINNING).putString(lexeme.substring(0, BEGINNING_LENGTH)).getAsLong());
@@ -151,7 +152,7 @@ final class Terms {
     add(XXH3.hashLongLongLongToLong(part, TRIGRAM, trigram));
   }
 
-  /// Adds all that `?` finds in a document.
+  /// Adds a term for each string that the `?` operator finds in a document.
   void addKeys(int part, Json json) {
     switch (json) {
       case Json.Members(var members) -> members.keySet().forEach(key -> addKey(part, key));
@@ -168,8 +169,8 @@ final class Terms {
     add(hash(part, KEY).putString(key).getAsLong());
   }
 
-  /// Adds each scalar of a document with the keys that lead to it. Arrays on the way do not count:
-  /// so a document has the terms of all that it contains.
+  /// Adds a term for each scalar of a document, combined with its path of object keys. Arrays on
+  /// the path are ignored, so a document has the terms of every document that it contains.
   void addScalars(int part, Json json) {
     addBelow(hash(part, PATH).getAsLong(), json);
   }

@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Changes rows as a statement says, and as the table's triggers then do (docs/adr/0072). Rows that
-/// are handed in lack their generated columns. Owned by the session's thread.
+/// Applies a statement's row modifications and fires the table's triggers around them
+/// (docs/adr/0072). The generated columns of input rows have not been computed yet. Owned by the
+/// session's thread.
 public final class Triggers {
   private final Changes changes;
 
@@ -40,35 +41,35 @@ public final class Triggers {
     this.changes = changes;
   }
 
-  /// The rows that were changed.
+  /// The rows that were modified.
   ///
-  /// @param places among those that were to be; null for all of these
-  /// @param rows as they are now, or were when they were removed
+  /// @param places their positions among the input rows; null if all input rows were modified
+  /// @param rows the new rows, or the old rows for a delete
   public record Done(int @Nullable [] places, Batch rows) {
-    /// Returns those of some rows, one for each that was to be changed, that belong to these.
+    /// Selects the modified rows from a batch that has one row for each input row.
     public Batch of(Batch all) {
       return places == null ? all : all.select(places, places.length);
     }
 
-    /// Returns where one of these rows is among those that were to be changed.
+    /// Returns a modified row's position among the input rows.
     int place(int row) {
       return places == null ? row : places[row];
     }
   }
 
-  /// Fires those that come before a statement, and has those after it fired; once for each kind of
-  /// change of a table, however many rows it is about.
+  /// Fires the `BEFORE` statement triggers and schedules the `AFTER` statement triggers. This
+  /// happens once for each table and event, regardless of the number of rows.
   ///
-  /// @param assigned the ordinals of the columns that an update names
+  /// @param assigned the ordinals of the columns that an update assigns
   public void statement(TableDescriptor table, Event event, Set<Integer> assigned) {
     if (table.partitioned()) {
-      // Rows are routed by this version of it, so the commit must validate that.
+      // Rows are routed by this version of the table, so the commit must validate it.
       var _ = changes.layout(table.id());
     }
     if (table.triggers().isEmpty() || !changes.now().begun.add(List.of(table.id(), event))) {
       return;
     }
-    // What has begun last ends first.
+    // `AFTER` triggers fire in the reverse order in which their events began.
     begin(table, event, assigned).reversed().forEach(changes.now().afterStatement::addFirst);
   }
 
@@ -77,7 +78,8 @@ public final class Triggers {
     changes.now().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
   }
 
-  /// Fires those before a statement, and returns those after it.
+  /// Fires the `BEFORE` statement triggers, and returns the calls of the `AFTER` statement
+  /// triggers.
   private List<Runnable> begin(TableDescriptor table, Event event, Set<Integer> assigned) {
     List<Runnable> later = new ArrayList<>();
     for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
@@ -96,9 +98,9 @@ public final class Triggers {
     return later;
   }
 
-  /// Inserts rows, and returns those that were.
+  /// Inserts rows, and returns the rows that were actually inserted.
   ///
-  /// @param admission is given them as the triggers leave them, and may refuse
+  /// @param admission receives the rows after the `BEFORE` triggers; may throw
   public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> admission) {
     if (table.partitioned()) {
       return new PartitionedWrites(changes, table).insert(rows, admission);
@@ -113,8 +115,8 @@ public final class Triggers {
     return together(table, done);
   }
 
-  /// Returns rows in the portions in which they are to be written. A trigger that looks at tables
-  /// sees the rows before its own, so each is written before it is called for the next.
+  /// Splits rows into the batches in which they have to be written. A trigger that reads tables
+  /// must see the earlier rows, so each row is then written before the trigger fires for the next.
   public List<Batch> portions(TableDescriptor table, Batch rows) {
     Routines routines = changes.catalog().routines();
     boolean looks =
@@ -125,7 +127,8 @@ public final class Triggers {
         : List.of(rows);
   }
 
-  /// Returns what the triggers make of a portion of rows that are to be inserted, whole.
+  /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
+  /// their generated columns.
   public Batch proposed(TableDescriptor table, Batch rows) {
     Batch proposed = whole(table, before(table, Event.INSERT, Set.of(), null, rows).rows());
     if (table.partition() != null
@@ -142,17 +145,17 @@ public final class Triggers {
     return proposed;
   }
 
-  /// Inserts rows that were {@link #proposed}.
+  /// Inserts rows that {@link #proposed} returned.
   public void add(TableDescriptor table, Batch rows) {
     changes.insert(table, rows);
     after(table, Event.INSERT, Set.of(), null, rows);
   }
 
-  /// Replaces rows.
+  /// Updates rows.
   ///
-  /// @param before with their stored values
-  /// @param assigned the ordinals of the columns that the statement names
-  /// @param admission as of {@link #insert}
+  /// @param before the old rows, with their stored values
+  /// @param assigned the ordinals of the columns that the statement assigns
+  /// @param admission see {@link #insert}
   public Done update(
       TableDescriptor table,
       Batch before,
@@ -177,9 +180,9 @@ public final class Triggers {
     return joined(table, done);
   }
 
-  /// Removes rows.
+  /// Deletes rows.
   ///
-  /// @param rows with their stored values
+  /// @param rows the rows with their stored values
   public Done delete(TableDescriptor table, Batch rows) {
     if (table.partitioned()) {
       return new PartitionedWrites(changes, table).delete(rows);
@@ -196,7 +199,7 @@ public final class Triggers {
     return joined(table, done);
   }
 
-  /// @param done of the only portion, or of one for each row
+  /// @param done the result of the only batch, or one result for each row
   private Done joined(TableDescriptor table, List<Done> done) {
     if (done.size() == 1) {
       return done.getFirst();
@@ -232,9 +235,10 @@ public final class Triggers {
                         column -> updates(table, table.ordinal(column), assigned))));
   }
 
-  /// Returns the rows that the triggers leave, as they leave them.
+  /// Fires the `BEFORE` row triggers, and returns the rows that they did not skip, with their
+  /// modifications.
   ///
-  /// @param rows as they are to be; for a removal as they are
+  /// @param rows the new rows, or the old rows for a delete
   Done before(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
@@ -295,7 +299,8 @@ public final class Triggers {
     if (triggers.isEmpty()) {
       return;
     }
-    // A condition is asked now, as its row changes; only the call waits for the statement's end.
+    // A `WHEN` condition is evaluated now, as the row changes. Only the call waits for the end of
+    // the statement.
     int size = Objects.requireNonNull(old == null ? now : old).size();
     int count = triggers.size();
     BitSet due = new BitSet();
@@ -363,7 +368,8 @@ public final class Triggers {
     return row == null ? 0 : Footprint.of(row);
   }
 
-  /// Names may be others by now, and the trigger gone.
+  /// Fires a deferred trigger. Objects may have been renamed since, and the trigger may have been
+  /// dropped.
   private void callLate(Firing was, String writer) {
     Acting acting = Acting.of(changes.context().session());
     if (acting.reason() == Acting.Reason.DEFINER && !acting.user().equals(writer)) {
@@ -390,7 +396,8 @@ public final class Triggers {
     }
   }
 
-  /// Fires a trigger for a row, if its condition holds; returns the row to go on with, or null.
+  /// Fires a trigger for a row if its condition holds. Returns the row to continue with, or null to
+  /// skip the row.
   private @Nullable Object @Nullable [] forRow(
       TriggerDescriptor trigger,
       Event event,
@@ -496,8 +503,8 @@ public final class Triggers {
     return table.relation("").outputs();
   }
 
-  /// Returns whether an update counts as one `OF` a column. A generated one changes with those that
-  /// it is made of, which a trigger before each row may set, too.
+  /// Returns whether an update fires an `UPDATE OF` trigger on a column. A generated column counts
+  /// as updated if one of its inputs is assigned, or if a `BEFORE` row trigger could assign one.
   private boolean updates(TableDescriptor table, int column, Set<Integer> assigned) {
     if (table.columns().get(column).generated() != ColumnDescriptor.Generated.STORED) {
       return assigned.contains(column);

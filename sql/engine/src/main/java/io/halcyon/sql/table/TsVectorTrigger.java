@@ -25,7 +25,7 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
     return Lists.any(sources(), assigned::contains);
   }
 
-  /// Returns a row with the vector of its texts.
+  /// Returns the row with its `tsvector` column computed from the text columns.
   @Nullable Object[] apply(@Nullable Object[] row) {
     int target = column("tsvector ", trigger.arguments().getFirst(), "tsvector", Types.TSVECTOR);
     Configuration configuration = configuration(row);

@@ -37,13 +37,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Turns an `UPDATE` of one row into a patch for its shard, and the commit's answer into the row of
-/// `RETURNING`. Serves one statement.
+/// Compiles a single-row `UPDATE` into a patch that the row's shard applies, and decodes the
+/// `RETURNING` row from the commit response. Serves one statement.
 final class UpdatePushdown {
-  /// The leader evaluates in the shard's turn, so the work is bounded.
+  /// Limits the size of the expressions, because their evaluation on the leader blocks the shard's
+  /// executor.
   private static final int NODES_MAX = 200;
 
-  /// Beside comparisons and functions of fixed-size values: those whose cost their inputs bound.
+  /// The pushable functions besides comparisons and functions of fixed-size values. Their cost is
+  /// bounded by the size of their inputs.
   private static final Pattern BOUNDED =
       Pattern.compile(
           "numeric(_(add|sub|mul|div|mod|abs|uminus|int[248]|float[48]))?|(int[248]|float[48])_numeric"
@@ -53,7 +55,7 @@ final class UpdatePushdown {
   private final byte[] key;
   private final EvaluationContext context;
   private final List<ColumnDescriptor> columns;
-  // Ordinals, in the order of the patch's inputs.
+  // The column ordinals, in the order of the patch's inputs.
   private final List<Integer> inputs = new ArrayList<>();
   private final SortedMap<Integer, ComputedPatch.Assignment> assignments = new TreeMap<>();
   private final List<BoundExpression> checks = new ArrayList<>();
@@ -68,7 +70,7 @@ final class UpdatePushdown {
     this.columns = layout.table().columns();
   }
 
-  /// Returns the patch of an update that sets only {@linkplain NamedRow#looseColumns loose
+  /// Returns the patch for an update that sets only {@linkplain NamedRow#looseColumns independent
   /// columns}; null if the router has to read the row.
   byte @Nullable [] patch(BoundChange.Update update, int rowVersion) {
     Map<Integer, @Nullable Object> constants = new HashMap<>();
@@ -125,7 +127,8 @@ final class UpdatePushdown {
     return true;
   }
 
-  /// PostgreSQL evaluates all checks; one is left out here only if it must still hold.
+  /// PostgreSQL evaluates all `CHECK` constraints. One is omitted here only if it is certain to
+  /// still hold.
   private boolean addChecks(Set<Integer> assigned) {
     for (int i = 0; i < layout.checks().size(); i++) {
       BoundExpression check = resolved(layout.checks().get(i));
@@ -146,8 +149,8 @@ final class UpdatePushdown {
     return isPushable(check) && checks.add(overInputs(check));
   }
 
-  /// The router evaluates `RETURNING` after the commit, so the leader makes sure that it cannot
-  /// fail.
+  /// The router evaluates `RETURNING` after the commit, so the leader first checks that the
+  /// evaluation cannot fail.
   private boolean addReturning(BoundExpression given) {
     BoundExpression value = resolved(given);
     returning.add(value);
@@ -162,7 +165,8 @@ final class UpdatePushdown {
     };
   }
 
-  /// Returns an expression with constants for all that the router knows, key columns included.
+  /// Replaces everything that the router can evaluate with constants, including primary key
+  /// columns.
   private BoundExpression resolved(BoundExpression expression) {
     return withConstants(Folding.fold(expression, context));
   }
@@ -222,9 +226,9 @@ final class UpdatePushdown {
     return inputs.indexOf(ordinal);
   }
 
-  /// Returns the row of `RETURNING`.
+  /// Returns the `RETURNING` row.
   ///
-  /// @param answer of the commit
+  /// @param answer the patch result from the commit response
   Batch returning(byte[] answer) {
     if (answer.length == 0 && !returned.isEmpty()) {
       throw new SqlError(
@@ -239,7 +243,7 @@ final class UpdatePushdown {
             each -> Vector.repeat(each.type().carrier(), ComputedPatch.evaluate(each, row), 1)));
   }
 
-  /// Returns a row as wide as the table, with NULL for all but some columns.
+  /// Decodes the given columns into a full-width row. The other columns are NULL.
   private Batch decode(byte[] value, Set<Integer> ordinals) {
     int[] slots = new int[columns.size()];
     VectorBuilder[] out = new VectorBuilder[slots.length];

@@ -19,13 +19,13 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one vector index (docs/internals/vector-indexes.md).
+/// The key layout of one vector index (docs/internals/vector-indexes.md).
 ///
 /// An entry is `list | primary key`. The centroids are under `-1 | piece`: piece 0 holds `number of
 /// further pieces (4 B) | trainedOn (8 B)`, and the others hold vectors.
 ///
-/// Invariant: centroids are written only to a new draft, before its first entry, and never change.
-/// So once found they can be cached. Thread-safe.
+/// Invariant: centroids are written only to a new shadow index, before its first entry, and never
+/// change. They can therefore be cached once they are found. Thread-safe.
 final class VectorIndex {
   private static final long CENTROIDS = -1;
   private static final int PIECE_BYTES = 256 << 10;
@@ -50,7 +50,8 @@ final class VectorIndex {
     return Objects.requireNonNull(operators.distance());
   }
 
-  /// Returns a vector as it is clustered: for the cosine distance only its direction counts.
+  /// Returns the point that represents a vector in clustering. For the cosine distance it is
+  /// normalized.
   DenseVector point(DenseVector vector) {
     return distance() == VectorDistance.COSINE ? vector.normalized() : vector;
   }

@@ -8,10 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// A uniform sample of the vectors of an index: those whose rows' keys have the least hashes. So it
-/// does not depend on the order in which shards answer. Owned by one thread.
+/// A uniform sample of the vectors of an index. It selects the rows whose keys have the smallest
+/// hashes, so it does not depend on the order in which shards respond. Owned by one thread.
 final class VectorSample {
-  /// Bounds the centroids that each router keeps for an index, to 16 MiB.
+  /// Limits the centroids that each router caches for an index to 16 MiB.
   private static final int CENTROID_ELEMENTS_MAX = 4 << 20;
 
   private static final int POINTS_PER_LIST_MIN = 8;

@@ -23,11 +23,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the approximately nearest rows by a vector index (docs/internals/vector-indexes.md).
+/// Finds the approximately nearest rows through a vector index (docs/internals/vector-indexes.md).
 ///
 /// Each round takes the nearest entries of the nearest lists as candidates and checks the
-/// predicates on their rows. If too few pass, the next round takes more of both, and in the end an
-/// exact scan answers. So the result is short only if the table has no more matching rows.
+/// predicates on their rows. If too few pass, the next round uses more lists and more candidates.
+/// The last resort is an exact scan. The result is therefore short only if the table has no more
+/// matching rows.
 ///
 /// Owned by one thread.
 final class VectorScan implements BatchSource {
@@ -76,7 +77,7 @@ final class VectorScan implements BatchSource {
     return result.next();
   }
 
-  /// Returns at least as many rows as are wanted, or null.
+  /// Returns at least the requested number of rows, or null if an exact scan is needed.
   private @Nullable List<Batch> nearest(DenseVector query) {
     SessionContext session = context.session();
     Ranking wanted = search.around(query);
@@ -111,8 +112,9 @@ final class VectorScan implements BatchSource {
     }
   }
 
-  /// The square root of the lists by default. As with a graph, a greater `m` or `ef_search` gives
-  /// more recall for more work, and `ef_search` is at least the limit.
+  /// Returns the number of lists to probe, by default the square root of all lists. As with an HNSW
+  /// graph, a greater `m` or `ef_search` gives more recall for more work, and `ef_search` is at
+  /// least the limit.
   private int hnswProbes(int lists) {
     double breadth =
         Math.max(VectorSettings.EF_SEARCH.in(context.session()), search.ranking().count());
@@ -126,7 +128,7 @@ final class VectorScan implements BatchSource {
                 / VectorIndexOptions.M.usual());
   }
 
-  /// Returns the first entries of some lists, as wide as the relation.
+  /// Returns the nearest entries in the given lists, as full-width rows.
   private Batch candidates(List<KeyRange> lists, Ranking ranking) {
     EntryLayout entries = index.layout().entries();
     List<OutputColumn> columns = access.relation().outputs();
@@ -159,7 +161,7 @@ final class VectorScan implements BatchSource {
     return first.rows();
   }
 
-  /// Returns the wanted columns of the candidates that meet the predicates.
+  /// Returns the requested columns of the candidates that satisfy the predicates.
   private List<Batch> matching(Batch candidates) {
     if (access.conditions().isEmpty()
         && StoredTables.holds(index.layout().entries(), StoredTables.needed(access))) {

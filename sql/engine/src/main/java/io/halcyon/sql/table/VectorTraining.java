@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// The centroids for the vector indexes that a backfill is about to build. Any centroids give a
 /// correct index, so the sample need not come from one snapshot. Immutable.
 public final class VectorTraining {
-  /// So few vectors are searched exactly.
+  /// An index with at most this many vectors is not trained, and is searched exactly.
   public static final int UNTRAINED_VECTORS_MAX = 5_000;
 
   /// An index is trained again when it has grown by this factor.
@@ -34,7 +34,7 @@ public final class VectorTraining {
 
   private static final int ROWS_PER_SNAPSHOT = 50_000;
 
-  /// The sample may take this fraction of the heap.
+  /// The sample may use at most the heap size divided by this.
   private static final int HEAP_PART = 8;
 
   private final Map<Integer, Centroids> byIndex;
@@ -43,16 +43,16 @@ public final class VectorTraining {
     this.byIndex = Map.copyOf(byIndex);
   }
 
-  /// Reads the table once for each vector index that some work builds.
+  /// Trains the centroids. Reads the table once for each vector index that the backfill builds.
   ///
-  /// @param workers makes a worker for that work, if one is needed
-  /// @param bytesMax what may be kept in memory
+  /// @param workers creates a row processor for the backfill when one is needed
+  /// @param bytesMax the memory limit
   /// @param working called often; may throw
   public static VectorTraining of(
       RowWork work, Supplier<RowWorker> workers, Storage storage, long bytesMax, Runnable working) {
     Map<Integer, Centroids> byIndex = new HashMap<>();
     RowWork.Rewrite rewrite = work.rewrite();
-    // Computing such rows twice would repeat side effects, as those of nextval().
+    // Converting non-repeatable rows twice would repeat side effects, such as those of nextval().
     boolean repeatable = rewrite == null || rewrite.repeatable();
     for (IndexDescriptor index : work.after().indexes()) {
       VectorIndexOptions options = index.vector();
@@ -104,9 +104,9 @@ public final class VectorTraining {
     }
   }
 
-  /// Writes the centroids to the drafts of a worker, which must still be empty.
+  /// Writes the centroids to the shadow indexes of `worker`, which must still be empty.
   ///
-  /// @param notAfter as of {@link Storage#load(LongSupplier)}
+  /// @param notAfter see {@link Storage#load(LongSupplier)}
   public void store(RowWorker worker, Storage storage, LongSupplier notAfter) {
     byIndex.forEach((number, centroids) -> {
       try (KeyLoad load = storage.load(notAfter)) {
@@ -118,7 +118,8 @@ public final class VectorTraining {
 
   /// Returns whether a vector index has outgrown its centroids.
   ///
-  /// @param tableRows an upper bound of its entries, which spares most calls from counting them
+  /// @param tableRows an upper bound on the index's entries, which lets most calls skip counting
+  ///     them
   public static boolean isDue(
       TableLayout table,
       int number,

@@ -7,7 +7,7 @@ import io.halcyon.sql.table.ForeignKeys.Check;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The errors of foreign keys, in PostgreSQL's words. Owned by the session's thread.
+/// Creates foreign key violation errors with PostgreSQL's messages. Owned by the session's thread.
 record Violations(Changes changes) {
   SqlError missing(Check check) {
     TableDescriptor parent = changes.layout(check.key().table()).table();

@@ -1,5 +1,6 @@
-/// Tables over keys: how rows and index entries are read, written and kept consistent. Their bytes
-/// are defined in package `encoding`. Start with `StoredTables` and `Changes`.
+/// Implements tables on the key-value store: it reads and writes rows and index entries, and keeps
+/// them consistent. Package `encoding` defines their byte formats. Start with `StoredTables` and
+/// `Changes`.
 @NullMarked
 package io.halcyon.sql.table;
 

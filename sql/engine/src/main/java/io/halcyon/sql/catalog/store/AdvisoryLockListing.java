@@ -5,6 +5,6 @@ import java.util.function.Predicate;
 
 /// The services of a session that has access to the cluster's advisory locks.
 public interface AdvisoryLockListing {
-  /// Returns the wanted locks that are held now, in all databases.
+  /// Returns the currently held locks that match a filter, in all databases.
   List<AdvisoryLockStore.Granted> advisoryLocks(Predicate<AdvisoryLockStore.Granted> wanted);
 }

@@ -15,14 +15,14 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
-/// leader.
+/// Stores advisory locks next to the catalog, on its shard, so that they survive leader changes.
 ///
-/// Keys: `table 1 | index 12 | space (4) | number (8)`, with who has the lock: `holder (8) |
-/// exclusive (1) | until (8)` for each. Who holds beyond its timestamp holds no more.
+/// Keys: `table 1 | index 12 | space (4) | number (8)`, with `holder (8) | exclusive (1) | until
+/// (8)` for each holder. A holder's entry expires after its `until` timestamp.
 ///
-/// A session that has waited for long says for what: `table 1 | index 18 | process id (4)`, with
-/// `space (4) | number (8) | exclusive (1) | since (8)`. That expires unless it is said again.
+/// A session that has waited for a long time publishes the lock that it waits for: `table 1 | index
+/// 18 | process id (4)`, with `space (4) | number (8) | exclusive (1) | since (8)`. That record
+/// expires unless it is renewed.
 ///
 /// Stateless.
 public final class AdvisoryLockStore {
@@ -30,27 +30,28 @@ public final class AdvisoryLockStore {
 
   private AdvisoryLockStore() {}
 
-  /// Who has a lock.
+  /// One holder of a lock.
   ///
-  /// @param until the last timestamp for which it does
+  /// @param until the last timestamp at which it holds the lock
   public record Holder(long id, boolean exclusive, long until) {
     /// Returns a new id for a session: its process id, then random bits.
     public static long idFor(int processId) {
       return (long) processId << Integer.SIZE | Randomness.identity() >>> Integer.SIZE;
     }
 
-    /// Returns the process id of its session; any number if an earlier release has written it.
+    /// Returns the process id of the holder's session. The number is arbitrary if an earlier
+    /// release wrote the entry.
     public int processId() {
       return (int) (id >>> Integer.SIZE);
     }
   }
 
-  /// What a session waits for.
+  /// The lock that a session waits for.
   ///
-  /// @param sinceMillis by its router's clock
+  /// @param sinceMillis the start of the wait, by the clock of the session's router
   public record Wait(int space, long number, boolean exclusive, long sinceMillis) {}
 
-  /// Returns what a session waits for; null if it has not said so.
+  /// Returns the lock that a session waits for; null if the session has not published one.
   public static @Nullable Wait waitOf(StorageTransaction transaction, int processId) {
     byte[] value = transaction.get(List.of(waitKey(processId))).getFirst();
     if (value == null) {
@@ -79,15 +80,15 @@ public final class AdvisoryLockStore {
         .toBytes();
   }
 
-  /// Returns the space of the locks of a database: each has two of its own.
+  /// Returns a lock space of a database. Each database has two.
   ///
   /// @param kind 0 or 1
   public static int space(int database, int kind) {
     return database == DatabaseDescriptor.FIRST_ID ? kind : 2 * database + kind;
   }
 
-  /// Returns who has a lock at the transaction's snapshot. If that changes before the commit, the
-  /// transaction loses.
+  /// Returns the holders of a lock at the transaction's snapshot. If they change before the commit,
+  /// the transaction gets a serialization failure.
   public static List<Holder> holders(StorageTransaction transaction, int space, long number) {
     return unexpired(transaction.getValidated(key(space, number)), transaction);
   }
@@ -97,7 +98,7 @@ public final class AdvisoryLockStore {
   /// @param kind as for {@link #space}
   public record Granted(int database, int kind, long number, Holder holder) {}
 
-  /// Returns the wanted locks that are held at the transaction's snapshot.
+  /// Returns the locks that are held at the transaction's snapshot and match a filter.
   public static List<Granted> granted(StorageTransaction transaction, Predicate<Granted> wanted) {
     List<Granted> all = new ArrayList<>();
     PrefixScan.forEach(

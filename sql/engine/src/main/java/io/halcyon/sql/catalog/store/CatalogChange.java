@@ -22,15 +22,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The difference between two versions of the catalog. Two changes of the same version are
-/// *independent* if neither touches what the other touches or depends on, and they take no name
-/// twice: then one can be put on top of the other
+/// *independent* if neither touches an object that the other touches or depends on, and they do not
+/// use the same name. One can then be rebased onto the other
 /// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
 ///
-/// Ownership and privileges are kept with roles, but count as part of the object: otherwise all
+/// Ownership and privileges are stored with roles, but count as part of the object. Otherwise all
 /// tables of one user would conflict.
 ///
-/// Only the change that has committed first is enumerated, and the other is probed. A long
-/// migration therefore pays for each concurrent commit only what that commit touches. Immutable.
+/// Only the change that has committed first is enumerated, and the other is probed. For each
+/// concurrent commit, a long migration therefore pays only for the objects that the commit touches.
+/// Immutable.
 final class CatalogChange {
   private final CatalogSnapshot before;
   private final CatalogSnapshot after;
@@ -48,7 +49,7 @@ final class CatalogChange {
             .toList();
   }
 
-  /// Returns a role that is changed in a way that may affect any object; null if none is.
+  /// Returns a role whose change may affect any object; null if there is none.
   private @Nullable Descriptor globalRoleChange() {
     for (Difference change : roles) {
       boolean local =
@@ -63,8 +64,8 @@ final class CatalogChange {
     return null;
   }
 
-  /// Returns whether an object is created, changed or dropped, or has another owner or other
-  /// privileges. A table that only has a new version is not; see {@link Concerned}.
+  /// Returns whether this change creates, alters or drops an object, or changes its owner or
+  /// privileges. A table that only gets a new version does not count; see {@link Concerned}.
   private boolean touches(int id) {
     Descriptor old = before.find(id);
     Descriptor now = after.find(id);
@@ -76,7 +77,7 @@ final class CatalogChange {
         || Lists.any(roles, role -> !role.oldRole().grantOn(id).equals(role.newRole().grantOn(id)));
   }
 
-  /// Returns the objects that it touches, and the tables that only have a new version.
+  /// Returns the objects that this change touches, and the tables that only get a new version.
   private SortedSet<Integer> changedObjects() {
     SortedSet<Integer> ids = new TreeSet<>();
     for (Difference change : Difference.between(before, after)) {
@@ -88,10 +89,11 @@ final class CatalogChange {
     return ids;
   }
 
-  /// Requires that this can be put on top of one that has committed.
+  /// Checks that this change can be rebased onto a committed change.
   ///
-  /// @param written tells the ids of all that this would store, be it changed or not
-  /// @throws SqlError 40001, with what is in the way
+  /// @param written selects the ids of all objects that this change would write, whether modified
+  ///     or not
+  /// @throws SqlError 40001, naming the conflicting object
   void requireIndependentOf(CatalogChange first, Predicate<Integer> written) {
     for (CatalogChange change : List.of(first, this)) {
       for (TablespaceDescriptor tablespace : change.before.tablespaces().all()) {
@@ -158,7 +160,7 @@ final class CatalogChange {
     return all;
   }
 
-  /// Returns the result of an independent change with this committed one applied as well.
+  /// Applies this committed change to the catalog that an independent change has produced.
   CatalogSnapshot appliedTo(CatalogSnapshot other) {
     List<Descriptor> written = new ArrayList<>();
     List<Integer> removed = new ArrayList<>();

@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog as a transaction changes it: a committed version, and what the transaction has made
-/// of it so far. Owned by the session's thread.
+/// A transaction's working copy of the catalog: a committed base version, and the transaction's
+/// edits so far. Owned by the session's thread.
 public final class CatalogEdit {
   private final Savepoints<State> savepoints = new Savepoints<>();
-  // Few transactions need one.
+  // Created lazily, because few transactions need it.
   private @Nullable CatalogSize size;
   private CatalogSnapshot base;
   private State state;
 
-  /// @param shared ids of the written or removed objects that are stored
-  /// @param temporary those of the session's own
+  /// @param shared the ids of the written or removed persistent objects
+  /// @param temporary the ids of the written or removed temporary objects
   private record State(CatalogSnapshot catalog, IdSet shared, IdSet temporary) {
     State(CatalogSnapshot unchanged) {
       this(unchanged, IdSet.EMPTY, IdSet.EMPTY);
@@ -48,21 +48,22 @@ public final class CatalogEdit {
     return state.catalog();
   }
 
-  /// Returns whether anything is changed that others know of.
+  /// Returns whether any persistent object has changed.
   public boolean changed() {
     return !state.shared().isEmpty();
   }
 
-  /// Requires that routers have room for the catalog with these changes.
+  /// Checks that the edited catalog is within the size limit of routers.
   ///
-  /// @return how many bytes the definitions of the session's temporary tables take with them
+  /// @return the size in bytes of the definitions of the session's temporary tables, including the
+  ///     edits
   /// @throws io.halcyon.sql.error.SqlError 54000
   public long requireRoom() {
     size = size == null ? new CatalogSize(base) : size;
     return size.require(base, snapshot());
   }
 
-  /// Puts an object, new or in place of the one of its id.
+  /// Adds an object, or replaces the object with the same id.
   public void put(Descriptor descriptor) {
     replace(List.of(descriptor), List.of());
   }
@@ -72,12 +73,13 @@ public final class CatalogEdit {
     removeAll(List.of(id));
   }
 
-  /// Removes objects, of whatever database.
+  /// Removes objects from any database.
   public void removeAll(Collection<Integer> ids) {
     replace(List.of(), ids);
   }
 
-  /// Removes some objects and puts others, which may depend on each other in any order.
+  /// Removes some objects and writes others in one step, so they may depend on each other in any
+  /// order.
   public void replace(List<Descriptor> written, Collection<Integer> removed) {
     CatalogSnapshot catalog = snapshot().with(written, removed);
     List<Integer> ids = new ArrayList<>(removed);
@@ -95,10 +97,10 @@ public final class CatalogEdit {
     state = next.isEmpty() ? new State(base) : next;
   }
 
-  /// Goes on from a later committed version, with the changes so far on top of that.
+  /// Rebases the edits onto a later committed version.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001 if they, or those before a savepoint, are not
-  ///   independent of what has been committed; nothing changes then
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the edits, or those at a savepoint, are not
+  ///     independent of the committed changes; nothing changes in that case
   public void rebase(CatalogSnapshot committed) {
     State moved = rebased(state, committed);
     IdentityHashMap<State, State> known = new IdentityHashMap<>();
@@ -108,7 +110,7 @@ public final class CatalogEdit {
     state = moved;
   }
 
-  /// Requires that the changes so far could be put on top of a later version.
+  /// Checks that the edits could be rebased onto a later version.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001
   public void requireIndependentOf(CatalogSnapshot committed) {
@@ -124,7 +126,7 @@ public final class CatalogEdit {
         .requireIndependentOf(
             first, id -> own.shared().contains(id) || own.temporary().contains(id));
     CatalogSnapshot both = first.appliedTo(own.catalog());
-    // One may have stored results of a function that the other has changed.
+    // One change may have stored results of a function that the other has modified.
     List<Descriptor> theirs = Difference.written(Difference.between(base, committed));
     if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
         || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
@@ -145,10 +147,10 @@ public final class CatalogEdit {
     savepoints.release(name);
   }
 
-  /// Writes the changes.
+  /// Writes the edits.
   ///
   /// @param level the cluster version
-  /// @param locked tells the tables that the transaction has locked against readers
+  /// @param locked selects the tables that the transaction has locked against readers
   public void write(StorageTransaction transaction, int level, IntPredicate locked) {
     new CatalogWriter(transaction, level)
         .write(stored(base), stored(snapshot()), state.shared(), locked);
@@ -158,7 +160,7 @@ public final class CatalogEdit {
     return catalog.whole().with(List.of(), Lists.map(catalog.temporary(), Descriptor::id));
   }
 
-  /// @throws io.halcyon.sql.error.SqlError 3B001 if the transaction has no savepoint of a name
+  /// @throws io.halcyon.sql.error.SqlError 3B001 if the transaction has no savepoint with this name
   public void requireSavepoint(String name) {
     savepoints.require(name);
   }

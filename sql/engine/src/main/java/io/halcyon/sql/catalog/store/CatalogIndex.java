@@ -3,8 +3,9 @@ package io.halcyon.sql.catalog.store;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 
-/// The indexes of the catalog's table: all kinds of keys that are stored beside the catalog. They
-/// are listed in one place because whoever scans one takes all its keys for its own.
+/// The indexes of the catalog's table, one for each kind of key that is stored with the catalog.
+/// They are listed in one place to keep the numbers unique, because a scan of an index assumes that
+/// all its keys are of one kind.
 public enum CatalogIndex {
   /// See {@link CatalogStore}, also for the next two.
   OBJECTS(1),
@@ -28,7 +29,7 @@ public enum CatalogIndex {
   JOBS(13),
   JOB_RUNS(14),
   NEXT_JOB(15),
-  /// Has no keys: a router that warms up deletes some.
+  /// Contains no keys. A router deletes keys in it during warm-up.
   SCRATCH(16),
   /// See `sql.table.MovedRows`.
   MOVED_ROWS(17),
@@ -42,7 +43,7 @@ public enum CatalogIndex {
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 
-  /// Number of the table that the catalog is.
+  /// The table number of the catalog.
   private static final int TABLE = 1;
 
   private final int number;
@@ -51,17 +52,18 @@ public enum CatalogIndex {
     this.number = number;
   }
 
-  /// Returns the number that its keys have.
+  /// Returns the index number in this index's keys.
   public int number() {
     return number;
   }
 
-  /// Begins a key of it.
+  /// Starts a key in this index.
   public KeyEncoder key() {
     return new KeyEncoder().tablePrefix(TABLE, number);
   }
 
-  /// Begins a key of it that is stored in a placement group, because it reveals pinned values.
+  /// Starts a key in this index that is stored in a placement group, because it reveals values of a
+  /// pinned table.
   public KeyEncoder keyIn(int group) {
     return group == 0
         ? key()

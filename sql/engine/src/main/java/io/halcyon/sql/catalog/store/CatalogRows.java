@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles objects from the catalog's rows. A row is an object or, from {@link
-/// CatalogLevel#INCREMENTAL} on, one {@link Grant} of a role. The row of such a role carries that
-/// level's mark; any other role has its grants inline.
+/// CatalogLevel#INCREMENTAL} on, one {@link Grant} of a role. The row of a role with separate grant
+/// rows starts with that cluster version's marker; any other role has its grants inline.
 ///
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
@@ -117,7 +117,7 @@ final class CatalogRows {
     return List.copyOf(objects.values());
   }
 
-  /// Returns what the objects count for in {@link CatalogSize}.
+  /// Returns the size of the objects as {@link CatalogSize} counts it.
   long bytes() {
     return bytes
         + objects().stream()

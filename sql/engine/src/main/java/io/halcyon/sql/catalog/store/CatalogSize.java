@@ -13,12 +13,13 @@ import io.halcyon.sql.error.ValueLimit;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the catalog as one transaction changes it. Each router keeps all of it, some versions at
-/// a time: one that did not fit would end them all, again at each start. Not thread-safe.
+/// Limits the size of the catalog while one transaction edits it. Each router holds the whole
+/// catalog in memory, in several versions. A catalog that did not fit would crash all routers, and
+/// again at every restart. Not thread-safe.
 final class CatalogSize {
   private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
 
-  /// What a role's ownership of an object, or its privileges on one, count for.
+  /// The size that is counted for a role's ownership of an object, or for its privileges on one.
   private static final int GRANT_BYTES = 16;
 
   private CatalogSnapshot measured;
@@ -32,10 +33,11 @@ final class CatalogSize {
     total = base.storedBytes + temporary;
   }
 
-  /// Requires that it is not too large, or no larger than it was: what is too large can be dropped.
+  /// Checks that the catalog is within the limit or has not grown, so that an oversized catalog can
+  /// still shrink.
   ///
   /// @param base a committed version, with the session's temporary tables
-  /// @return how many bytes of it are temporary tables
+  /// @return the size in bytes of the temporary tables' definitions
   /// @throws SqlError 54000
   long require(CatalogSnapshot base, CatalogSnapshot now) {
     for (Difference change : Difference.between(measured, now.whole())) {
@@ -56,7 +58,7 @@ final class CatalogSize {
     return temporary;
   }
 
-  /// Returns how many bytes an object counts for.
+  /// Returns the size in bytes that is counted for an object.
   static long of(@Nullable Descriptor object) {
     if (object instanceof RoleDescriptor role) {
       long grants = (long) role.owns().size() + role.privileges().size() + role.forgone().size();

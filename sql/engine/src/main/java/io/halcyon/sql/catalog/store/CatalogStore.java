@@ -18,15 +18,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// How the catalog is stored: rows of a table of its own, all on one shard, read and written in
-/// ordinary transactions. So a change of the schema commits, or does not, together with the data
-/// that is written beside it.
+/// Stores the catalog as the rows of a dedicated table on one shard. The rows are read and written
+/// in ordinary transactions, so DDL commits atomically with the transaction's DML.
 ///
-/// Keys: `table 1 | index 1 | id`, with the object as JSON (see {@link CatalogRows}); `table 1 |
-/// index 2`, with the version (8 bytes), which every change locks and writes when it commits, so
-/// that two cannot pass each other, and behind it the ids that the last change has written or
-/// removed (4 bytes each), unless they are many or grants have changed; `table 1 | index 3`, with
-/// the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
+/// Keys: `table 1 | index 1 | id` holds an object as JSON (see {@link CatalogRows}). `table 1 |
+/// index 2` holds the version (8 bytes), which every change locks and writes at commit, so that
+/// changes are serialized. The version is followed by the ids that the last change wrote or removed
+/// (4 bytes each), unless they are many or grants have changed. `table 1 | index 3` holds the next
+/// id (4 bytes). For the other keys see {@link CatalogIndex}. Stateless.
 public final class CatalogStore {
 
   static final ChangeLog LOG = new ChangeLog(CatalogIndex.CATALOG_LOG);
@@ -36,17 +35,17 @@ public final class CatalogStore {
   private CatalogStore() {}
 
   /// Reads the version that a transaction sees; 0 before the first change. The transaction commits
-  /// only if that is still the version then.
+  /// only if the version is unchanged.
   public static long version(StorageTransaction transaction) {
     return version(transaction.getValidated(versionKey()));
   }
 
-  /// As {@link #version}, but the transaction may commit though it changes.
+  /// As {@link #version}, but the commit does not validate the read.
   public static long peekVersion(StorageTransaction transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
   }
 
-  /// Waits for the turn of a transaction to commit a change, and returns the last version.
+  /// Locks the version key, which serializes DDL commits, and returns the latest version.
   public static long lockVersion(StorageTransaction transaction) {
     return version(locked(transaction, versionKey()));
   }
@@ -64,10 +63,11 @@ public final class CatalogStore {
     return new CatalogSnapshot(version, rows.objects(), rows.bytes());
   }
 
-  /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Only the rows
-  /// that differ from a known version are read, if the log still tells which they are.
+  /// Returns the catalog as a transaction sees it, with the same validated read as {@link
+  /// #version}. Only the rows that differ from a known version are read, if the change log still
+  /// lists them.
   ///
-  /// @param known the whole of any committed version, older or newer
+  /// @param known the complete catalog of any committed version, older or newer
   public static CatalogSnapshot load(
       Storage storage, StorageTransaction transaction, CatalogSnapshot known) {
     byte[] value = transaction.getValidated(versionKey());
@@ -98,7 +98,8 @@ public final class CatalogStore {
       CatalogSnapshot known,
       long version,
       SortedSet<Long> changed) {
-    // The first database says whether its schema `public` exists without being stored.
+    // The first database's descriptor determines whether its schema `public` exists without being
+    // stored.
     if (changed.contains(CatalogRows.rowId(DatabaseDescriptor.FIRST_ID, 0))) {
       changed.add(CatalogRows.rowId(SchemaDescriptor.PUBLIC.id(), 0));
     }
@@ -121,10 +122,11 @@ public final class CatalogStore {
     return known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
   }
 
-  /// Takes ids for new objects; others who want some wait until the transaction has ended.
+  /// Allocates ids for new objects. Other allocators wait until the transaction has ended.
   ///
-  /// @return the first of them
-  /// @throws SqlError 54000 if they are used up: greater numbers are those of drafts
+  /// @return the first id
+  /// @throws SqlError 54000 if the ids are exhausted; higher numbers are reserved for allocated
+  ///     storage ids
   public static int takeIds(StorageTransaction transaction, int count) {
     int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
     if (StorageNumbers.isDraft(first + count - 1)) {
@@ -134,7 +136,7 @@ public final class CatalogStore {
     return first;
   }
 
-  /// Takes numbers of a counter, and returns the first of them.
+  /// Allocates consecutive numbers from a counter, and returns the first.
   static int count(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
     return count(transaction, single(counter), start, count);
   }
@@ -151,7 +153,7 @@ public final class CatalogStore {
     return transaction.lock(List.of(key), LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 
-  /// Returns the key that every change of the catalog writes, and nothing else does.
+  /// Returns the key that every catalog change writes, and that nothing else writes.
   public static byte[] versionKey() {
     return single(CatalogIndex.VERSION);
   }

@@ -22,7 +22,7 @@ import java.util.function.IntPredicate;
 
 /// Writes one change of the catalog: its rows, its log entry and the next version. Not thread-safe.
 final class CatalogWriter {
-  /// Transactions without a lease read the version, and these ids with it.
+  /// Transactions without a catalog lease read the version, and these ids with it.
   private static final int INLINE_IDS_MAX = 64;
 
   private final StorageTransaction transaction;
@@ -35,12 +35,13 @@ final class CatalogWriter {
     this.incremental = level >= CatalogLevel.INCREMENTAL;
   }
 
-  /// Each table that the change concerns is written as its next version, even if it is otherwise
-  /// the same: commits validate only their tables' keys (docs/adr/0048).
+  /// Writes the change. Each affected table is written with its next version, even if it is
+  /// otherwise unchanged, because a commit validates only the keys of its own tables
+  /// (docs/adr/0048).
   ///
   /// @param before the whole catalog, at the version that the transaction has read
-  /// @param ids of the objects to write, or to remove if `after` lacks them
-  /// @param locked tells the tables that were locked against readers, whatever has become of them
+  /// @param ids the objects to write, or to remove if `after` lacks them
+  /// @param locked selects the tables that were locked against readers, even if they are unchanged
   void write(
       CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids, IntPredicate locked) {
     Map<Integer, Difference> changes = new TreeMap<>();

@@ -11,13 +11,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Records which rows each version has changed, so that a cache can read only those. It is a ring
-/// of fixed size; a reader that finds a version missing reads everything instead.
+/// buffer of fixed size; a reader that finds a version missing reads everything instead.
 ///
 /// Keys: `table 1 | index | slot (4)`, with `version (8) | row id (8) ...`.
 public record ChangeLog(CatalogIndex index) {
   private static final int SLOTS = 4_096;
 
-  /// Larger changes are not logged, and no reader collects more.
+  /// A larger change is not logged, and a reader stops collecting beyond this many rows.
   private static final int ROWS_MAX = 65_536;
 
   private static final int PAGE = 128;
@@ -30,7 +30,8 @@ public record ChangeLog(CatalogIndex index) {
     }
   }
 
-  /// Returns the rows changed after one version and up to another; null if the log cannot tell.
+  /// Returns the rows changed after one version and up to another; null if the log does not cover
+  /// that range.
   public @Nullable SortedSet<Long> between(StorageTransaction transaction, long after, long upTo) {
     if (upTo < after || upTo - after > SLOTS) {
       return null;

@@ -6,20 +6,21 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the row keys in a job's checkpoints within the placement group of its table. The stored
-/// checkpoint of a pinned table has, in their place, the key under which they are found.
+/// Keeps the row keys in a job's checkpoints within the placement group of its table. For a pinned
+/// table, the stored checkpoint contains only a pointer: the key under which the row key is stored.
 ///
-/// Keys: `draft | auxiliary index | checkpoint's timestamp (8)`. None is overwritten, so a
-/// checkpoint that is stored again after an ambiguous commit still finds its own. They go with the
-/// draft, which no catalog ever leads to.
+/// Keys: `shadow storage id | auxiliary index | checkpoint's timestamp (8)`. None is overwritten,
+/// so a checkpoint that is stored again after an ambiguous commit still finds its row key. The keys
+/// are deleted with the shadow storage id, which no catalog ever references.
 ///
-/// @param draft 0 if the table is not pinned
+/// @param draft the shadow storage id; 0 if the table is not pinned
 public record CheckpointKeys(int draft) {
   public static CheckpointKeys of(Storage storage, int group) {
     return new CheckpointKeys(group == 0 ? 0 : StorageNumbers.draft(storage, group));
   }
 
-  /// Returns a checkpoint as a transaction is to store it; null if the draft has expired.
+  /// Returns a checkpoint in the form that the transaction has to store; null if the shadow storage
+  /// id has expired.
   public JobRun.@Nullable Checkpoint store(
       StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
     byte[] next = checkpoint.next();
@@ -48,7 +49,7 @@ public record CheckpointKeys(int draft) {
     return next == null ? null : withNext(stored, next);
   }
 
-  /// The job has succeeded.
+  /// Releases the keys after the job has succeeded.
   public void discard(Storage storage) {
     if (draft != 0) {
       StorageNumbers.giveUp(storage, draft);

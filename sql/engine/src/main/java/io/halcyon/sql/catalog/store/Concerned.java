@@ -24,18 +24,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Which tables a change of the catalog concerns: a transaction that has used one of them by the
-/// catalog before must not commit after it. Judged by the result, whatever statements made it.
-/// Stateless.
+/// Determines the tables that a catalog change affects. A transaction that has used one of them
+/// under the old catalog must not commit after the change. The tables are derived by comparing the
+/// two catalogs, regardless of the statements. Stateless.
 public final class Concerned {
   private Concerned() {}
 
-  /// Returns their ids. Tables that are new or temporary are nobody's concern.
+  /// Returns the ids of the affected tables. New and temporary tables are never included.
   public static SortedSet<Integer> tables(CatalogSnapshot from, CatalogSnapshot to) {
     return tables(from, to, _ -> true);
   }
 
-  /// Returns those that concern even a transaction that has only read them.
+  /// Returns the tables whose change also invalidates a transaction that has only read them.
   public static SortedSet<Integer> forReaders(CatalogSnapshot from, CatalogSnapshot to) {
     return tables(from, to, change -> !ReadVersions.readsAlike(change.old(), change.now()));
   }
@@ -64,8 +64,8 @@ public final class Concerned {
     return ids;
   }
 
-  /// Returns a partition's ancestors, whose statements use it without naming it. If it has been
-  /// attached, also the tables whose partition constraints are narrower now.
+  /// Returns a partition's ancestors, whose statements use it without naming it. If it was just
+  /// attached, also returns the tables whose partition constraints have narrowed.
   private static List<TableDescriptor> relatives(
       Difference change, CatalogSnapshot before, CatalogSnapshot after) {
     List<TableDescriptor> found = new ArrayList<>();
@@ -90,7 +90,8 @@ public final class Concerned {
     return found;
   }
 
-  /// Returns the tables to which a table has other foreign keys now: deleting rows needs them all.
+  /// Returns the parent tables to which a table's foreign keys have changed. A delete from a parent
+  /// must know all its foreign keys.
   private static List<Integer> parents(Difference change) {
     return change
         .versions()
@@ -106,7 +107,8 @@ public final class Concerned {
         : List.of();
   }
 
-  /// Returns objects with which a role may do less than before; all of them unless that is known.
+  /// Returns the objects on which a role may have lost privileges, or all objects if the loss
+  /// cannot be narrowed down.
   private static List<Integer> lost(
       RoleDescriptor old, @Nullable Descriptor changed, CatalogSnapshot after) {
     if (!(changed instanceof RoleDescriptor now)
@@ -125,7 +127,7 @@ public final class Concerned {
     for (int id : lost) {
       switch (after.find(id)) {
         case null -> {
-          // It is gone.
+          // The object was dropped.
         }
         case TableDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ -> reached.add(id);
         case ViewDescriptor view -> {
@@ -136,7 +138,7 @@ public final class Concerned {
             databases.add(after.databaseOf(view));
           }
         }
-        // What these do depends on their owner.
+        // The behaviour of these functions depends on their owner.
         case FunctionDescriptor function when function.definer() || function.overloads() ->
             databases.add(after.databaseOf(function));
         // A statement on any table may use a schema, sequence, type or function.
@@ -151,8 +153,8 @@ public final class Concerned {
     return reached;
   }
 
-  /// Returns whether a role and its members may do everything with an object without a grant of
-  /// their own, as after `OWNER TO` in a dump.
+  /// Returns whether a role and its members have all privileges on an object without their own
+  /// grant, as after `OWNER TO` in a dump.
   private static boolean keepsAccess(RoleDescriptor role, int object, CatalogSnapshot catalog) {
     if (role.is(RoleDescriptor.Attribute.SUPERUSER)) {
       return !Lists.any(catalog.roles(), member -> member.memberOf().contains(role.id()));
@@ -179,7 +181,7 @@ public final class Concerned {
     return found;
   }
 
-  /// Returns whether a relation is a table, or a view that has no effect but on the relations it
+  /// Returns whether a relation is a table, or a view that affects only the relations that it
   /// names.
   private static boolean usesOnlyRelations(Descriptor relation, CatalogSnapshot catalog) {
     return relation instanceof TableDescriptor

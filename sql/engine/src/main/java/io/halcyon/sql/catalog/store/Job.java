@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A change of the schema that goes through many rows: the statement, who has asked for it, and
-/// what has become of it (docs/adr/0050). Immutable.
+/// An online schema change job: the DDL statement, the session that submitted it, and its state
+/// (docs/adr/0050). Immutable.
 ///
-/// @param table the name of the one whose rows it is about
-/// @param reach null in what earlier versions have stored
-/// @param owner who alone may carry it on or end it; each who takes it over is another
-/// @param resumed how often it was taken over
-/// @param end null until it has ended
+/// @param table the name of the table whose rows the job processes
+/// @param reach null in jobs that earlier versions stored
+/// @param owner the only owner that may continue or end the job; each takeover uses a new id
+/// @param resumed the number of takeovers
+/// @param end null until the job has ended
 public record Job(
     int id,
     String statement,
@@ -34,29 +34,29 @@ public record Job(
     int resumed,
     @Nullable End end) {
 
-  /// How it stands.
+  /// The state of a job.
   public enum State {
     RUNNING,
-    /// It takes no more rows, but keeps those that it has up to date.
+    /// The job processes no new rows, but keeps the processed rows up to date.
     PAUSED,
     SUCCEEDED,
     FAILED,
     CANCELED
   }
 
-  /// The tables that it is about, by id, as they were when it was asked for.
+  /// The ids of the tables that the job involves, as of its submission.
   ///
-  /// @param read whose rows count, `changed` among them
+  /// @param read the tables whose rows the job depends on, including `changed`
   public record Reach(int changed, Set<Integer> read) {
     public Reach {
       read = Set.copyOf(read);
     }
   }
 
-  /// All of a session that the meaning of a statement depends on.
+  /// The session state that the meaning of the statement depends on.
   ///
   /// @param micros `now()`, in microseconds since 2000-01-01 UTC
-  /// @param settings by their names in small letters
+  /// @param settings the settings by their lower-case names
   public record Asker(
       String user,
       boolean authenticated,
@@ -70,7 +70,7 @@ public record Job(
       Map<String, String> settings) {
 
     public Asker {
-      // Jobs that were stored before there were databases name none.
+      // Jobs that were stored before multiple databases existed have no database id.
       databaseId = databaseId == 0 ? DatabaseDescriptor.FIRST_ID : databaseId;
       searchPath = List.copyOf(searchPath);
       settings = Map.copyOf(settings);
@@ -95,7 +95,7 @@ public record Job(
           settings);
     }
 
-    /// Returns a session that is alike.
+    /// Returns an equivalent session context.
     public SessionContext session() {
       SessionServices services =
           new SessionServices() {
@@ -128,14 +128,14 @@ public record Job(
     }
   }
 
-  /// How it has ended.
+  /// The outcome of a job.
   ///
-  /// @param timestamp of the database
-  /// @param rows how many it has gone through
-  /// @param problem null if it has succeeded
+  /// @param timestamp the HLC timestamp at which the job ended
+  /// @param rows the number of rows processed
+  /// @param problem null if the job succeeded
   public record End(long timestamp, long rows, @Nullable Problem problem) {}
 
-  /// An error, as it is stored.
+  /// The stored form of an error.
   public record Problem(
       String sqlState,
       String message,
@@ -155,8 +155,8 @@ public record Job(
     }
   }
 
-  /// Returns whether it is to let another one end first, because the end of either would make the
-  /// other begin anew. It does not wait for one that is paused.
+  /// Returns whether this job has to wait for another, because the commit of either would force the
+  /// other to restart. It does not wait for a paused job.
   public boolean comesAfter(Job other) {
     Reach theirs = other.reach;
     return other.id < id
@@ -174,7 +174,7 @@ public record Job(
     return new Job(id, statement, table, reach, asker, state, newOwner, resumed + 1, end);
   }
 
-  /// @param problem null if it has succeeded
+  /// @param problem null if the job succeeded
   Job ended(long timestamp, long rows, @Nullable SqlError problem) {
     State last = State.SUCCEEDED;
     if (problem != null) {

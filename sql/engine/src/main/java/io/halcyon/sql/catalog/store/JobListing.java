@@ -4,6 +4,6 @@ import java.util.List;
 
 /// The services of a session that has access to the cluster's jobs.
 public interface JobListing {
-  /// Returns the jobs that a user, the session's, may know of.
+  /// Returns the jobs that the session's user is allowed to see.
   List<JobReport> jobs(String user);
 }

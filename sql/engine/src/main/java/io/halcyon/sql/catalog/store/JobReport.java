@@ -2,7 +2,7 @@ package io.halcyon.sql.catalog.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// A job as users are told of it.
+/// A job as it is reported to users.
 ///
-/// @param run how far it is; null when it has ended
+/// @param run the job's progress; null after it has ended
 public record JobReport(Job job, @Nullable JobRun run) {}

@@ -3,13 +3,15 @@ package io.halcyon.sql.catalog.store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the owner of a job that has not ended writes down again and again. Immutable.
+/// The lease and progress of an unfinished job, which its owner rewrites periodically. Immutable.
 ///
-/// @param until its lease: it writes nothing above this timestamp, and nobody takes over below
-/// @param positions those of the sequences that the statement makes, the same whenever it is run
-/// @param checkpoint null before the first
-/// @param setbacks how often the job was taken over since it has last come further
-/// @param trouble why it was interrupted last; null if it was not, or nobody could tell
+/// @param until the end of the lease. The owner writes nothing above this timestamp, and no
+///     takeover happens below it
+/// @param positions the storage ids of the sequences that the statement creates, which are the same
+///     for every run
+/// @param checkpoint null before the first checkpoint
+/// @param setbacks the number of takeovers since the job last made progress
+/// @param trouble the reason for the last interruption; null if there was none or it is unknown
 public record JobRun(
     long until,
     List<Integer> positions,
@@ -17,17 +19,17 @@ public record JobRun(
     int setbacks,
     @Nullable String trouble) {
 
-  /// Of a new job.
+  /// The initial state of a new job.
   public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null);
 
-  /// From where a job can be carried on: at `draftsAt` its drafts held just what the rows before
-  /// `next` came to, as those were at `rowsAt`.
+  /// A point from which a job can resume. At `draftsAt`, its shadow storage held exactly the
+  /// entries for the rows before `next`, as those rows were at `rowsAt`.
   ///
-  /// @param work a digest of what is done with the rows
-  /// @param next the first key that is still to be read; null if none is. See {@link
-  ///   CheckpointKeys}
-  /// @param rows how many are done
-  /// @param rowsExpected of the whole table, by its statistics; 0 if there are none
+  /// @param work a digest of the backfill plan
+  /// @param next the first key that has not been read; null if none remains. See {@link
+  ///     CheckpointKeys}
+  /// @param rows the number of rows processed
+  /// @param rowsExpected the table's row count according to its statistics; 0 if there are none
   public record Checkpoint(
       String work,
       List<Integer> drafts,
@@ -41,7 +43,7 @@ public record JobRun(
     positions = List.copyOf(positions);
   }
 
-  /// Returns how many rows are done.
+  /// Returns the number of rows processed.
   public long rows() {
     return checkpoint == null ? 0 : checkpoint.rows();
   }

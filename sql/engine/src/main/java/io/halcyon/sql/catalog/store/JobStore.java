@@ -19,32 +19,32 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How jobs are stored: beside the catalog, on its shard.
+/// Stores jobs next to the catalog, on its shard.
 ///
-/// Keys: `table 1 | index 13 | id (4)`, with the {@link Job} as JSON; `table 1 | index 14 | id
-/// (4)`, with its {@link JobRun}, which is apart because the job's last transaction must not lose
-/// to the renewals of its lease; `table 1 | index 15`, with the last id (4). Stateless.
+/// Keys: `table 1 | index 13 | id (4)` holds the {@link Job} as JSON. `table 1 | index 14 | id (4)`
+/// holds its {@link JobRun}, which is separate so that lease renewals do not conflict with the
+/// job's final transaction. `table 1 | index 15` holds the last id (4). Stateless.
 public final class JobStore {
-  /// For so long a job that has ended can be looked at.
+  /// How long a finished job is retained.
   private static final Duration KEPT = Duration.ofDays(7);
 
   private static final String ERASED = "the error message was erased";
 
   private JobStore() {}
 
-  /// Takes the id of a new job.
+  /// Allocates the id of a new job.
   public static int takeId(StorageTransaction transaction) {
-    // What is stored is the last one.
+    // The counter stores the last id, not the next.
     return CatalogStore.count(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
   }
 
-  /// Returns a job; null if there is none, or it has ended long ago.
+  /// Returns a job; null if it does not exist or its retention has expired.
   public static @Nullable Job job(StorageTransaction transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.JOBS, id));
     return value == null ? null : parse(value, Job.class);
   }
 
-  /// Returns how far a job is; null if that is not kept any more.
+  /// Returns a job's progress; null if that record has been removed.
   public static @Nullable JobRun run(StorageTransaction transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.JOB_RUNS, id));
     return value == null ? null : parse(value, JobRun.class);
@@ -67,7 +67,7 @@ public final class JobStore {
         .anyMatch(job::comesAfter);
   }
 
-  /// Returns all runs, by the ids of their jobs. One may outlast the end of its job.
+  /// Returns all runs, by job id. A run may still exist after its job has ended.
   public static Map<Integer, JobRun> runs(StorageTransaction transaction) {
     Map<Integer, JobRun> all = new TreeMap<>();
     PrefixScan.forEach(
@@ -82,7 +82,7 @@ public final class JobStore {
     return all;
   }
 
-  /// Returns how the keys of all runs begin.
+  /// Returns the key prefix of all runs.
   public static byte[] runsPrefix() {
     return CatalogIndex.JOB_RUNS.key().toBytes();
   }
@@ -101,7 +101,7 @@ public final class JobStore {
 
   /// Ends a job that the transaction has read.
   ///
-  /// @param problem null if it has succeeded
+  /// @param problem null if the job succeeded
   public static void end(
       StorageTransaction transaction, Job job, long rows, @Nullable SqlError problem) {
     Job ended = job.ended(transaction.readTimestamp(), rows, problem);

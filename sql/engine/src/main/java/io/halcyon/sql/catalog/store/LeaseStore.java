@@ -11,29 +11,29 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// How leases of the catalog, fences against them, and the gates of tables are stored: beside the
+/// Stores catalog leases, fences against them, and the keys of table metadata locks next to the
 /// catalog, on its shard.
 ///
-/// Keys: `table 1 | index 4 | holder (8)`, with the timestamp until which the holder may go by the
-/// version that it read when it wrote this; `table 1 | index 5 | change (8)`, with the timestamp
-/// until which nobody may take a lease. What has passed means nothing. `table 1 | index 6 | table
-/// (4)` is locked, never written: by changes of the table's schema, and by those who use it; the
-/// negated id stands for its writers. Stateless.
+/// Keys: `table 1 | index 4 | holder (8)` holds the timestamp until which the holder may use the
+/// catalog version that it read when it wrote the lease. `table 1 | index 5 | change (8)` holds the
+/// timestamp until which no lease may be taken. Expired entries have no effect. `table 1 | index 6
+/// | table (4)` is the metadata lock, which DDL on the table and the table's users lock but never
+/// write. The negated table id is the writers' lock. Stateless.
 public final class LeaseStore {
 
   private LeaseStore() {}
 
   /// A lease or a fence.
   ///
-  /// @param until the last timestamp for which it holds
+  /// @param until the last timestamp at which it is valid
   public record Held(byte[] key, long until) {}
 
-  /// Returns all leases, those that have passed too.
+  /// Returns all leases, including expired ones.
   public static List<Held> leases(StorageTransaction transaction) {
     return all(transaction, CatalogIndex.LEASES);
   }
 
-  /// Returns all fences, those that have passed too.
+  /// Returns all fences, including expired ones.
   public static List<Held> fences(StorageTransaction transaction) {
     return all(transaction, CatalogIndex.FENCES);
   }
@@ -54,7 +54,7 @@ public final class LeaseStore {
     transaction.delete(key(CatalogIndex.FENCES, change));
   }
 
-  /// Returns what stands for a table when it is locked as a whole.
+  /// Returns the key of a table's metadata lock.
   public static byte[] gate(int table) {
     return CatalogIndex.GATES
         .key()
@@ -63,7 +63,7 @@ public final class LeaseStore {
         .toBytes();
   }
 
-  /// Returns the number of the gate that has a key; 0 if it is another key.
+  /// Returns the number in a metadata lock's key; 0 for any other key.
   public static int gateOf(byte[] key) {
     byte[] prefix = CatalogIndex.GATES.key().toBytes();
     if (Arrays.mismatch(prefix, key) != prefix.length || key.length != gate(0).length) {

@@ -2,9 +2,9 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.sql.storage.Storage;
 
-/// Ids for the objects that one transaction makes. They are taken in transactions of their own, so
-/// that those who make objects are not in each other's way; the more it has needed, the more at
-/// once. What is not used is lost. Owned by one thread.
+/// Allocates ids for the objects that one transaction creates. The ids are taken in separate
+/// transactions, so that concurrent DDL does not contend on the counter. The batch size grows with
+/// the number of ids used. Unused ids are lost. Owned by one thread.
 public final class ObjectIds {
   private static final int AHEAD_MAX = 64;
 
@@ -18,12 +18,12 @@ public final class ObjectIds {
     this.storage = storage;
   }
 
-  /// About so many are about to be taken.
+  /// Hints that about `count` ids will be needed.
   public void expect(int count) {
     expected = Math.max(expected, count);
   }
 
-  /// Returns the first of some that follow each other.
+  /// Allocates consecutive ids, and returns the first.
   public int take(int count) {
     if (end - next < count) {
       int taken = Math.max(count, Math.min(Math.max(used, expected), AHEAD_MAX));
@@ -35,7 +35,8 @@ public final class ObjectIds {
     return next - count;
   }
 
-  /// The transaction goes by another catalog: if that was restored, it may have those taken ahead.
+  /// Discards the preallocated ids when the transaction switches to another catalog. A restored
+  /// catalog may already use them.
   public void forget() {
     next = end;
   }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a transaction that has only read a table outlive a new index or comment on it
+/// Lets a transaction that has only read a table commit after a new index or comment on that table
 /// (docs/adr/0048). Every other change of a table also writes its *read version*, which such a
 /// transaction validates instead of the descriptor.
 ///
@@ -41,8 +41,8 @@ public final class ReadVersions {
     return reliable ? key(table) : CatalogStore.objectKey(table);
   }
 
-  /// Returns whether a table can still be read as an earlier catalog has it. Blocks if the table
-  /// has changed.
+  /// Returns whether a table can still be read with its descriptor from an earlier catalog. Blocks
+  /// on a read if the table has changed.
   public boolean stillReadable(int table, CatalogSnapshot earlier, CatalogSnapshot later) {
     return earlier.sameTable(table, later)
         || (reliable
@@ -65,7 +65,7 @@ public final class ReadVersions {
     }
   }
 
-  /// Returns whether a table or type has at most gained indexes or other comments.
+  /// Returns whether a table or type differs at most by new indexes or changed comments.
   static boolean readsAlike(@Nullable Descriptor old, @Nullable Descriptor now) {
     if (old instanceof TableDescriptor was && now instanceof TableDescriptor is) {
       List<IndexDescriptor> kept =

@@ -12,10 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// The catalog as a backup has it: its objects, and which ids were given out. What else is stored
-/// beside it belongs to the cluster that it was taken in, and is passed over. Immutable.
+/// The catalog in a backup: its objects and its next object id. The other rows of the catalog's
+/// table belong to the source cluster and are ignored. Immutable.
 public final class SavedCatalog {
-  /// A row that is stored beside the catalog.
+  /// A row of the catalog's table.
   public record Row(byte[] key, byte[] value) {}
 
   private static final byte[] TABLE = Arrays.copyOf(CatalogIndex.OBJECTS.key().toBytes(), 5);
@@ -30,7 +30,7 @@ public final class SavedCatalog {
     this.nextId = nextId;
   }
 
-  /// Returns whether a stored key is one of the catalog's.
+  /// Returns whether a stored key belongs to the catalog's table.
   public static boolean contains(byte[] key) {
     return key.length >= StoredKey.SQL_PREFIX_BYTES
         && Arrays.equals(key, 0, TABLE.length, TABLE, 0, TABLE.length);
@@ -38,8 +38,8 @@ public final class SavedCatalog {
 
   /// Reads the catalog's rows.
   ///
-  /// @param rows of keys of which {@link #contains} holds
-  /// @throws io.halcyon.sql.error.SqlError if an object is damaged
+  /// @param rows the rows whose keys satisfy {@link #contains}
+  /// @throws io.halcyon.sql.error.SqlError if an object is corrupt
   public static SavedCatalog read(List<Row> rows) {
     CatalogRows objects = new CatalogRows(null);
     int nextId = CatalogSnapshot.FIRST_USER_ID;
@@ -55,14 +55,14 @@ public final class SavedCatalog {
     return new SavedCatalog(objects.objects(), nextId);
   }
 
-  /// Decodes one row of the catalog's objects; empty for that of a grant.
+  /// Decodes one row of the catalog's objects; empty for a grant row.
   public static Optional<Descriptor> objectOf(byte[] value) {
     CatalogRows row = new CatalogRows(null);
     row.add(value);
     return row.objects().stream().findAny();
   }
 
-  /// Returns it with tablespaces that any node may store.
+  /// Returns a copy whose tablespaces have no placement constraints.
   public SavedCatalog withoutPlacement() {
     return new SavedCatalog(
         Lists.map(
@@ -78,12 +78,13 @@ public final class SavedCatalog {
     return snapshot;
   }
 
-  /// Returns the objects that were stored; the snapshot has also those that are always there.
+  /// Returns the stored objects. The snapshot also contains the built-in objects.
   public List<Descriptor> objects() {
     return objects;
   }
 
-  /// Takes the ids that were given out, for a cluster in which the objects keep theirs.
+  /// Advances the cluster's id counter past the backup's ids, for a restore in which objects keep
+  /// their ids.
   public void takeIds(StorageTransaction transaction) {
     int next = CatalogStore.takeIds(transaction, 0);
     var _ = CatalogStore.takeIds(transaction, Math.max(0, nextId - next));

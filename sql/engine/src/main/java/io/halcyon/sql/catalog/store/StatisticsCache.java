@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This process's copy of all statistics. It is read again in the background when it is asked and
-/// the copy is old, so what another process has analyzed is known here a little later. Thread-safe.
+/// This process's cache of all optimizer statistics. A lookup in a stale cache starts a background
+/// refresh, so another process's `ANALYZE` becomes visible here after a delay. Thread-safe.
 ///
-/// The values of a pinned table are read on their own when the table is first asked for, so an
-/// unavailable placement group delays no other table's statistics.
+/// The values of a pinned table are read separately on the table's first lookup, so an unavailable
+/// placement group delays no other table's statistics.
 public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
   private static final Duration KEPT = Duration.ofSeconds(60);
@@ -43,7 +43,7 @@ public final class StatisticsCache implements KnownStatistics {
     private final AtomicBoolean valuesDue;
     private volatile TableStatistics current;
 
-    /// @param previous serves until the values of a pinned table have been read
+    /// @param previous supplies the statistics until the values of a pinned table have been read
     Entry(StatisticsStore.Loaded loaded, @Nullable Entry previous) {
       this.loaded = loaded;
       this.valuesDue = new AtomicBoolean(loaded.valuesAt() != 0);
@@ -100,7 +100,7 @@ public final class StatisticsCache implements KnownStatistics {
     try {
       read();
     } catch (HalcyonException | SqlError e) {
-      // Plans are made with what is known.
+      // Planning continues with the cached statistics.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics");
     } finally {
       readAgainNanos = clock.monotonicNanos() + KEPT.toNanos();
@@ -108,7 +108,8 @@ public final class StatisticsCache implements KnownStatistics {
     }
   }
 
-  /// Reads the statistics that have changed. One call at a time, so that what was read later stays.
+  /// Reads the statistics that have changed. Calls are serialized, so that an older read cannot
+  /// overwrite a newer one.
   public synchronized void read() {
     version = storage.look(this::refresh);
   }
@@ -131,7 +132,7 @@ public final class StatisticsCache implements KnownStatistics {
     return now;
   }
 
-  /// Returns all that is known, by the tables' ids.
+  /// Returns all cached statistics, by table id.
   public Map<Long, TableStatistics> all() {
     Map<Long, TableStatistics> all = new HashMap<>();
     known.forEach((table, entry) -> all.put(table, entry.current));

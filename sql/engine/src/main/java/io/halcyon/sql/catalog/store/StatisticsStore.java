@@ -36,16 +36,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// How statistics are stored: beside the catalog, on its shard, but under keys of their own, which
-/// no other transaction reads. So writing them makes neither changes of rows nor of the schema
-/// lose.
+/// Stores optimizer statistics next to the catalog, on its shard. They have their own keys, which
+/// no other transaction reads, so writing them conflicts with neither DML nor DDL.
 ///
-/// Keys: `table 1 | index 7 | table (4) | column (4)`, with JSON; column 0, which there is not,
-/// stands for the table. Values are texts. `table 1 | index 21` has the version (8) of their {@link
-/// ChangeLog}. Stateless.
+/// Keys: `table 1 | index 7 | table (4) | column (4)`, with JSON. Column 0, which no table has,
+/// stands for the table itself. Values are stored as text. `table 1 | index 21` holds the version
+/// (8) of the statistics' {@link ChangeLog}. Stateless.
 ///
-/// The values of a pinned table are left out there. Its columns are stored again, whole, under
-/// `table's storage | auxiliary index | column (4)`.
+/// The values of a pinned table are omitted from those keys. Its complete column statistics are
+/// stored again under `table's storage | auxiliary index | column (4)`.
 public final class StatisticsStore {
   static final ChangeLog LOG = new ChangeLog(CatalogIndex.STATISTICS_LOG);
 
@@ -58,11 +57,11 @@ public final class StatisticsStore {
 
   private StatisticsStore() {}
 
-  /// What is stored under one key.
+  /// The JSON value of one key.
   ///
-  /// @param rows of the table
-  /// @param type OID of the column's type; 0 for the table
-  /// @param valuesAt the storage number of a pinned table; 0 for columns and other tables
+  /// @param rows the table's row count
+  /// @param type the OID of the column's type; 0 for the table
+  /// @param valuesAt the storage id of a pinned table; 0 for columns and other tables
   record Stored(
       int table,
       int column,
@@ -75,12 +74,12 @@ public final class StatisticsStore {
       List<String> histogram,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int valuesAt) {}
 
-  /// What the catalog's shard has of a table.
+  /// The part of a table's statistics that is on the catalog's shard.
   ///
-  /// @param valuesAt see {@link #loadPinned}; 0 if there is no more
+  /// @param valuesAt see {@link #loadPinned}; 0 if the statistics are complete
   record Loaded(TableStatistics statistics, int valuesAt) {}
 
-  /// Returns the statistics of all tables, also of such as are no more.
+  /// Returns the statistics of all tables, including dropped tables.
   static Map<Long, Loaded> load(StorageTransaction transaction) {
     return load(transaction, CatalogIndex.STATISTICS.key().toBytes());
   }
@@ -105,7 +104,8 @@ public final class StatisticsStore {
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  /// Refuses statistics from older snapshots from now on: they may show rows that are being erased.
+  /// Rejects statistics from older snapshots from now on, because they may contain rows that are
+  /// being erased.
   public static void refuseSamplesBefore(StorageTransaction transaction, long timestamp) {
     long floor = Math.max(timestamp, version(transaction.getValidated(floorKey())));
     transaction.put(floorKey(), ByteBuffer.allocate(Long.BYTES).putLong(floor).array());
@@ -119,7 +119,7 @@ public final class StatisticsStore {
     }
   }
 
-  /// `table 1 | index 21 | 1` has the timestamp (8) of the last erasure.
+  /// `table 1 | index 21 | 1` holds the timestamp (8) of the last erasure.
   private static byte[] floorKey() {
     return CatalogIndex.STATISTICS_VERSION
         .key()
@@ -189,7 +189,7 @@ public final class StatisticsStore {
     return new TableStatistics(table.statistics().rows(), columns);
   }
 
-  /// Writes the statistics of a table; those of columns that are not among them stay.
+  /// Writes the statistics of a table. Columns that `statistics` omits keep their old statistics.
   public static void write(
       StorageTransaction transaction, TableDescriptor table, TableStatistics statistics) {
     int valuesAt = table.group() == 0 ? 0 : table.storage();
@@ -226,7 +226,7 @@ public final class StatisticsStore {
   }
 
   /// Removes the statistics of the tables that a transaction moves to another placement group, and
-  /// of their ancestors. Returns the ids of all these.
+  /// of their ancestors. Returns the ids of all these tables.
   public static Set<Integer> removeOfMoved(
       StorageTransaction transaction, CatalogSnapshot before, CatalogSnapshot after) {
     Map<Integer, TableDescriptor> stale = new HashMap<>();
@@ -271,14 +271,15 @@ public final class StatisticsStore {
     });
   }
 
-  /// Removes the statistics of a dropped table. Pinned values go with its rows.
+  /// Removes the statistics of a dropped table. The values of a pinned table are deleted with its
+  /// rows.
   public static void remove(
       StorageTransaction transaction, long table, TableStatistics statistics) {
     transaction.delete(key((int) table, OF_TABLE));
     statistics.columns().keySet().forEach(id -> transaction.delete(key((int) table, id)));
   }
 
-  /// Statistics know no types but those that are built in: of an enum the places are kept.
+  /// Statistics support only built-in types, so an enum is stored as its labels' sort positions.
   private static SqlType storedType(SqlType type) {
     if (type.details() instanceof TypeDetails.Elements) {
       return Objects.requireNonNull(Types.arrayOf(Types.FLOAT8));

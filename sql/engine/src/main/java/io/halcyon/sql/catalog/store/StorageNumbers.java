@@ -23,24 +23,25 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Numbers under which keys are stored that no committed catalog leads to: *drafts*, which a
-/// transaction fills before it commits the catalog that leads to them, and what was *dropped* and
-/// is removed when nobody can read it any more. A number is never given out twice, so what nobody
-/// has removed takes room and does no harm.
+/// Allocates storage ids, and tracks those that no committed catalog references. A *shadow* id is
+/// filled by a transaction before it commits the catalog that references the id. The keys of a
+/// *dropped* id are deleted once no reader can see them. An id is never allocated twice, so
+/// leftover keys waste space but do no harm.
 ///
-/// Keys, beside the catalog: `table 1 | index 8 | number (4) | index (4)`, with `kind (1) |
-/// timestamp (8)`; `table 1 | index 9`, with the next number (4); `table 1 | index 10 | number (4)`
-/// if a draft was given up. Index 0 stands for all of a number. A placement group has its own range
-/// of numbers, with the next one under `table 1 | index 9 | group (4)`. Stateless.
+/// Keys, next to the catalog: `table 1 | index 8 | number (4) | index (4)`, with `kind (1) |
+/// timestamp (8)`; `table 1 | index 9`, with the next id (4); `table 1 | index 10 | number (4)` if
+/// a shadow id was abandoned. Index 0 stands for all keys of an id. A placement group has its own
+/// range of ids, with the next one under `table 1 | index 9 | group (4)`. Stateless.
 public final class StorageNumbers {
 
-  /// Numbers of tables' objects are below.
+  /// The first allocated storage id. Lower numbers are object ids.
   static final int FIRST = 1 << 30;
 
-  /// For so long a draft is kept after it was made or renewed.
+  /// How long a shadow id stays reserved after it was allocated or renewed.
   public static final long LIFETIME_MILLIS = 600_000;
 
-  /// Who drops keys does not know when it will commit.
+  /// The placeholder timestamp of dropped keys, because the dropping transaction does not know its
+  /// commit timestamp.
   private static final long UNDATED = Long.MAX_VALUE;
 
   /// No index of a pinned table has this number or a greater one.
@@ -52,32 +53,34 @@ public final class StorageNumbers {
 
   private StorageNumbers() {}
 
-  /// Keys that no committed catalog leads to.
+  /// Keys that no committed catalog references.
   ///
-  /// @param index 0 for all of the number
-  /// @param draft whether a transaction may still commit a catalog that does
-  /// @param at when the draft was made or renewed; or a timestamp that nobody reads the keys above
+  /// @param index 0 for all keys of the storage id
+  /// @param draft whether a transaction may still commit a catalog that references them
+  /// @param at for a shadow id, the time of its allocation or renewal; for dropped keys, a
+  ///     timestamp above which no reader uses them
   public record Unused(int number, int index, boolean draft, long at) {
-    /// Returns how the keys begin.
+    /// Returns the prefix of the keys.
     public byte[] start() {
       byte[] prefix = new KeyEncoder().tablePrefix(number, index).toBytes();
       return index == 0 ? Arrays.copyOf(prefix, prefix.length - Short.BYTES) : prefix;
     }
 
-    /// Returns the first key behind them.
+    /// Returns the first key after them.
     public byte[] end() {
       return Objects.requireNonNull(StoredKey.prefixEnd(start()));
     }
   }
 
-  /// Takes a number in a transaction of its own: whatever becomes of others, nobody else gets it.
+  /// Allocates a shadow id in a separate transaction, so the id is never reused, even if the
+  /// caller's transaction aborts.
   ///
   /// @param group the placement group of the keys
   public static int draft(Storage storage, int group) {
     return drafts(storage, group, 1).getFirst();
   }
 
-  /// Takes several numbers likewise.
+  /// Allocates several shadow ids in a separate transaction.
   public static List<Integer> drafts(Storage storage, int group, int count) {
     return storage.transact(transaction -> {
       int first = take(transaction, group, count);
@@ -88,18 +91,19 @@ public final class StorageNumbers {
     });
   }
 
-  /// Takes a number likewise, for a sequence's position: that is written apart from the transaction
-  /// which makes the sequence, and stays if that is rolled back.
+  /// Allocates an id for a sequence's position, in a separate transaction. The position is written
+  /// outside the transaction that creates the sequence, and survives its rollback.
   public static int ofPosition(Storage storage) {
     return storage.transact(transaction -> take(transaction, 0, 1));
   }
 
-  /// Takes a number likewise, for a pinned table: an object id would name no group.
+  /// Allocates an id for a pinned table, in a separate transaction. An object id cannot be used,
+  /// because it encodes no placement group.
   public static int pinned(Storage storage, int group) {
     return storage.transact(transaction -> take(transaction, group, 1));
   }
 
-  /// The first number of a group is that of {@link CatalogIndex#keyIn}.
+  /// The first id of a group is reserved for {@link CatalogIndex#keyIn}.
   private static int take(StorageTransaction transaction, int group, int count) {
     KeyEncoder counter = CatalogIndex.NEXT_NUMBER.key();
     byte[] key =
@@ -118,14 +122,15 @@ public final class StorageNumbers {
     return first;
   }
 
-  /// Begins a key that goes with the rows under a pinned number, but belongs to no index.
+  /// Starts a key that is stored and deleted with a pinned storage id's rows, but belongs to no
+  /// index.
   public static KeyEncoder auxiliaryKey(int number) {
     return new KeyEncoder().tablePrefix(number, AUXILIARY_INDEX);
   }
 
-  /// Keeps a draft for as long again as if it were new.
+  /// Renews a shadow id for a full lifetime.
   ///
-  /// @return false if it is none any more: it was given up, or a catalog leads to it
+  /// @return false if it is no longer a shadow id, because it was abandoned or published
   public static boolean keep(StorageTransaction transaction, int draft) {
     byte[] key = key(draft, 0);
     byte[] state = transaction.getValidated(key);
@@ -136,7 +141,7 @@ public final class StorageNumbers {
     return true;
   }
 
-  /// As {@link #keep}, with few requests, in a serializable transaction.
+  /// As {@link #keep} for many ids, with batched reads. The transaction must be serializable.
   public static boolean keepAll(StorageTransaction transaction, Collection<Integer> drafts) {
     List<byte[]> keys = drafts.stream().map(draft -> key(draft, 0)).toList();
     for (int from = 0; from < keys.size(); from += PAGE) {
@@ -150,9 +155,10 @@ public final class StorageNumbers {
     return true;
   }
 
-  /// As {@link #publish}, of drafts that are older than a serializable transaction.
+  /// As {@link #publish} for many ids. The transaction must be serializable and must have begun
+  /// after they were allocated.
   ///
-  /// @return false if one is no draft any more
+  /// @return false if one of them is no longer a shadow id
   public static boolean publishAll(StorageTransaction transaction, Collection<Integer> drafts) {
     boolean kept = keepAll(transaction, drafts);
     if (kept) {
@@ -161,32 +167,34 @@ public final class StorageNumbers {
     return kept;
   }
 
-  /// Returns how all keys begin that are stored under a number.
+  /// Returns the prefix of all keys that are stored under a storage id.
   public static byte[] prefix(int number) {
     return new Unused(number, 0, false, 0).start();
   }
 
-  /// Returns whether a number is of those that are given out as drafts.
+  /// Returns whether a number is in the range from which shadow ids are allocated.
   public static boolean isDraft(int number) {
     return number >= FIRST;
   }
 
-  /// The transaction's catalog leads to a draft. If it was given up meanwhile, the transaction
-  /// fails, now or when it commits.
+  /// Records that the transaction's catalog references a shadow id. If the id has been abandoned,
+  /// the transaction fails, now or at commit.
   public static void publish(StorageTransaction transaction, int number) {
-    // The draft itself may be younger than the transaction's snapshot.
+    // Checks the abandonment marker, because the shadow id's own record may be newer than the
+    // transaction's snapshot.
     if (isGivenUp(transaction, number)) {
       throw SchemaConflicts.changedMeanwhile();
     }
     transaction.delete(key(number, 0));
   }
 
-  /// Returns whether a key is stored under a number of temporary tables, which are below 0.
+  /// Returns whether a key belongs to a temporary table, whose storage id is negative.
   public static boolean isTemporary(byte[] key) {
     return key.length > 1 && key[0] == StoredKey.SQL && key[1] < 0;
   }
 
-  /// The transaction's catalog does not lead to the keys of a table any more, its indexes included.
+  /// Records that the transaction's catalog no longer references the keys of a table and its
+  /// indexes.
   public static void drop(StorageTransaction transaction, TableDescriptor table) {
     if (table.temporary()) {
       delete(transaction, table.storage(), 0);
@@ -200,7 +208,7 @@ public final class StorageNumbers {
     }
   }
 
-  /// The transaction's catalog does not lead to an index any more.
+  /// Records that the transaction's catalog no longer references the keys of an index.
   public static void drop(
       StorageTransaction transaction, TableDescriptor table, IndexDescriptor index) {
     if (table.temporary()) {
@@ -219,7 +227,8 @@ public final class StorageNumbers {
     put(transaction, StoredKey.firstStorageId(group), 0);
   }
 
-  /// A new tablespace has the number of a group whose shards were deleted.
+  /// Cancels the pending drop when a new tablespace reuses the number of a group whose shards were
+  /// deleted.
   static void reuseGroup(StorageTransaction transaction, int group) {
     transaction.delete(key(StoredKey.firstStorageId(group), 0));
   }
@@ -233,9 +242,10 @@ public final class StorageNumbers {
     transaction.put(key(number, index), value(DROPPED, UNDATED));
   }
 
-  /// Returns dropped keys with a timestamp that is worth waiting for, and notes that if it is new.
+  /// Returns dropped keys with a real timestamp for garbage collection to wait for. If they have
+  /// none yet, `seen` is stored as that timestamp.
   ///
-  /// @param seen a snapshot in which they were dropped already
+  /// @param seen the timestamp of a snapshot in which the keys were already dropped
   public static Unused dated(Storage storage, Unused dropped, long seen) {
     if (dropped.at() != UNDATED) {
       return dropped;
@@ -249,26 +259,28 @@ public final class StorageNumbers {
     return new Unused(dropped.number(), dropped.index(), false, seen);
   }
 
-  /// Returns whether anything may be unused; cheaper than a transaction.
+  /// Returns whether any unreferenced storage may exist. This is cheaper than a transaction.
   public static boolean mayBeUnused(Storage storage) {
     return storage.mayHave(CatalogIndex.UNUSED.key().toBytes());
   }
 
-  /// Returns all that is unused.
+  /// Returns all unreferenced storage.
   public static List<Unused> all(StorageTransaction transaction) {
     List<Unused> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
         CatalogIndex.UNUSED.key().toBytes(),
         (key, value) -> all.add(parse(key, value)));
-    // Advisory locks were once stored here too; taken for dropped keys, they name the catalog.
+    // Older versions stored advisory locks here too. Read as dropped keys, those entries would
+    // point at the catalog itself.
     all.removeIf(unused -> unused.number() < CatalogSnapshot.FIRST_USER_ID);
     return all;
   }
 
-  /// Gives a draft up, unless its transaction has committed: that cannot commit from then on.
+  /// Abandons a shadow id, unless its transaction has committed. That transaction can no longer
+  /// commit afterwards.
   ///
-  /// @return whether its keys may be removed
+  /// @return whether the id's keys may be deleted
   public static boolean giveUp(StorageTransaction transaction, Unused draft) {
     byte[] key = key(draft.number(), draft.index());
     if (transaction.getValidated(key) == null) {
@@ -279,7 +291,8 @@ public final class StorageNumbers {
     return true;
   }
 
-  /// Gives up a draft that has served its purpose, so that an erasure need not wait for it.
+  /// Abandons a shadow id that is no longer needed, so that an erasure need not wait for it to
+  /// expire.
   static void giveUp(Storage storage, int draft) {
     var _ = storage.transact(transaction -> giveUp(transaction, new Unused(draft, 0, true, 0)));
   }
@@ -288,12 +301,12 @@ public final class StorageNumbers {
     transaction.put(givenUp(draft), new byte[] {DROPPED});
   }
 
-  /// The transaction commits only if the answer still holds.
+  /// The commit validates this read.
   static boolean isGivenUp(StorageTransaction transaction, int draft) {
     return transaction.getValidated(givenUp(draft)) != null;
   }
 
-  /// The keys are removed.
+  /// Records that the keys have been deleted.
   public static void removed(StorageTransaction transaction, Unused unused) {
     transaction.delete(key(unused.number(), unused.index()));
   }

@@ -19,19 +19,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the cluster's placement rules in step with the catalog's tablespaces, although no
-/// transaction covers both (docs/internals/tablespaces.md#rules). Thread-safe; blocks.
+/// Keeps the cluster's placement rules consistent with the catalog's tablespaces, although no
+/// transaction covers both (docs/internals/tablespaces.md#rules). Thread-safe; its methods block.
 public record TablespaceRules(Storage storage) {
   private static final Pattern RULE_NAME = Pattern.compile("(?s).*#([0-9]{1,9})");
 
-  /// Each attempt to create a tablespace has its own rule, so a loser cannot change the winner's.
+  /// Each attempt to create a tablespace has its own rule, so a failed attempt cannot change the
+  /// rule of the successful one.
   private static String ruleName(String tablespace, int reservation) {
     return tablespace + "#" + (reservation - StorageNumbers.FIRST);
   }
 
-  /// Creates a group. It is dropped again if its reservation expires before a commit publishes it.
+  /// Creates a placement group. The group is dropped again if its reservation expires before a
+  /// commit publishes it.
   ///
-  /// @throws SqlError 22023 if the cluster cannot meet the rule
+  /// @throws SqlError 22023 if the cluster cannot satisfy the rule
   public TablespaceDescriptor create(int id, String name, PlacementOptions options) {
     int reservation = StorageNumbers.draft(storage, 0);
     try {
@@ -57,7 +59,8 @@ public record TablespaceRules(Storage storage) {
     StorageNumbers.dropGroup(transaction, dropped.group());
   }
 
-  /// Applies a committed change of the catalog. Returns warnings of what is not in effect yet.
+  /// Applies a committed catalog change to the placement rules. Returns a warning for each change
+  /// that is not yet in effect.
   public List<SqlError> apply(CatalogSnapshot before, CatalogSnapshot after) {
     List<SqlError> warnings = new ArrayList<>();
     List<TablespaceDescriptor> all = new ArrayList<>(before.tablespaces().all());
@@ -110,7 +113,8 @@ public record TablespaceRules(Storage storage) {
       return;
     }
     int reservation = StorageNumbers.FIRST + Integer.parseInt(name.group(1));
-    // In this order: once the reservation has ended, no catalog can gain the group.
+    // The order of these reads matters: once the reservation has ended, no catalog can gain the
+    // group.
     boolean ended = storage.look(now -> StorageNumbers.isGivenUp(now, reservation));
     TablespaceDescriptor owner = storage.look(catalogs).tablespaces().ofGroup(rule.group());
     if (owner == null && ended) {
